@@ -131,6 +131,7 @@ pub fn scope(scope: &str) -> &str {
         "settings:write" => t("修改设置", "Edit settings"),
         "users:manage" => t("管理用户", "Manage users"),
         "audit:read" => t("查看审计和请求日志", "View audit and request logs"),
+        "billing:read" => t("查看余额和账单", "View the balance and statements"),
         "accounts:manage" => t("管理和进入子账号", "Manage and access sub-accounts"),
         other => other,
     }
@@ -149,6 +150,13 @@ pub fn call_rule(name: &str) -> &str {
         "trunk_configured" => t("显示号码未配置线路", "Caller ID has no trunk"),
         "route_trunks" => t("路由中没有可用线路", "No trunk on the route"),
         "trunks_down" => t("线路均已中断", "All trunks down"),
+        "rated" => t("被叫号码没有费率", "No rate for the number"),
+        "platform_do_not_call" => t("在平台禁呼名单中", "On the platform's do-not-call list"),
+        "number_limit" => t("已达平台的号码频次上限", "Platform limit per number reached"),
+        "content_approved" => t("内容未通过审核", "Content not approved"),
+        "funds" => t("余额不足", "Out of funds"),
+        "daily_spend" => t("已达每日消费上限", "Daily spending limit reached"),
+        "monthly_spend" => t("已达每月消费上限", "Monthly spending limit reached"),
         "passed" => t("规则校验通过", "Policy check passed"),
         "schedule_over" => t("任务已到结束时间", "Campaign ended"),
         "not_started" => t("任务尚未开始", "Campaign not started"),
@@ -193,7 +201,23 @@ pub fn policy_rule(name: &str) -> &str {
         "batch_max_waiting" => t("批量通知待呼号码上限", "Max pending batch numbers"),
         "campaign_hours" => t("允许外呼的时段", "Campaign calling hours"),
         "batch_hours" => t("批量外呼的时段", "Batch calling hours"),
+        "number_limits.per_minute" => t("同一号码每分钟呼叫上限", "Calls per number a minute"),
+        "number_limits.per_hour" => t("同一号码每小时呼叫上限", "Calls per number an hour"),
+        "number_limits.per_day" => t("同一号码每天呼叫上限", "Calls per number a day"),
+        "number_limits.calls" => t("号码频次上限的适用范围", "Limits per number apply to"),
+        "min_keep_days" => t("最短保留天数", "Minimum retention (days)"),
+        "speech_label" => t("合成语音标识", "Label on synthetic speech"),
         _ => "",
+    }
+}
+
+pub fn policy_value(value: &str) -> &str {
+    match value {
+        "automated" => t("自动外呼（含验证码）", "Automated calls, including codes"),
+        "all" => t("全部外呼", "All outbound calls"),
+        "spoken" => t("语音提示", "Spoken"),
+        "rhythm" => t("节奏提示音", "Tone rhythm"),
+        other => other,
     }
 }
 

@@ -13,5 +13,5 @@ pub mod types {
 }
 
 pub use failure::Failure;
-pub use request::{Raw, Request, parse};
+pub use request::{Raw, Request, parse, random_id};
 pub use stream::subscribe;

@@ -41,7 +41,7 @@ impl<T> Request<T> {
         let mut headers = Vec::new();
         if method == "POST" {
             // A repeat, by the user or the network, takes effect only once.
-            headers.push(("Idempotency-Key", new_idempotency_key()));
+            headers.push(("Idempotency-Key", format!("console-{}", random_id())));
         }
         Self { method, url, headers, body: JsValue::NULL, anonymous: false, response: PhantomData }
     }
@@ -147,6 +147,15 @@ impl<T: DeserializeOwned> Request<T> {
     /// [`Failure`], in the user's language if the server has a translation.
     pub async fn send(self) -> Result<T, Failure> {
         parse(&self.into_parts().text().await?)
+    }
+
+    /// Sends the request, and returns whether the server had already carried it out.
+    ///
+    /// # Errors
+    /// As [`Request::send`].
+    pub async fn send_and_detect_replay(self) -> Result<bool, Failure> {
+        let replayed = execute(self.into_parts()).await?.headers().get("Idempotent-Replayed");
+        Ok(replayed.as_deref() == Some("true"))
     }
 }
 
@@ -272,7 +281,8 @@ async fn fetch(parts: &Parts, credential: Option<&str>) -> Result<Response, Fail
     result.map_err(|_| Failure::unreachable())
 }
 
-fn new_idempotency_key() -> String {
+/// Returns 24 hexadecimal digits that are unique, but not secret.
+pub fn random_id() -> String {
     let random = || (js_sys::Math::random() * f64::from(u32::MAX)) as u32;
-    format!("console-{:08x}{:08x}{:08x}", random(), random(), random())
+    format!("{:08x}{:08x}{:08x}", random(), random(), random())
 }

@@ -17,6 +17,7 @@ mod listen;
 mod listing;
 mod load;
 mod menu;
+mod money;
 mod mutation;
 mod pager;
 mod qr;
@@ -43,10 +44,11 @@ pub use listen::{listen, listen_then};
 pub use listing::Listing;
 pub use load::{Load, error_view, load, skeleton};
 pub use menu::Menu;
+pub use money::{money, money_opt};
 pub use mutation::{
     ActionButton, Download, Form, FormValues, Mutation, object_url, revoke_object_url, save_file,
 };
-pub use pager::{Filters, cursor, pager};
+pub use pager::{Filters, cursor, page_of, pager};
 pub use qr::qr;
 pub use speak::{Speech, spoken_words, words_view};
 pub use table::{Column, column, column_with, description_list, table};

@@ -10,10 +10,21 @@ use crate::{router, theme};
 /// The query parameter that holds the cursor of each page visited so far.
 pub(super) const PAGE_PARAM: &str = "page";
 const SEPARATOR: char = '~';
+const PAGE_ROWS: usize = 50;
 
 /// The cursor of the current page, tracked; `""` for the first.
 pub fn cursor() -> String {
     router::query_param(PAGE_PARAM).rsplit(SEPARATOR).next().unwrap_or_default().to_owned()
+}
+
+/// The current page and the next cursor of a list that the API returns whole. Tracked.
+pub fn page_of<R>(rows: impl Iterator<Item = R>) -> (Vec<R>, Option<String>) {
+    let mut rows: Vec<R> = rows.collect();
+    // Deleting the last row of a page must not leave the user on an empty one.
+    let last_page = rows.len().saturating_sub(1) / PAGE_ROWS * PAGE_ROWS;
+    let start = cursor().parse().unwrap_or(0).min(last_page);
+    let next = (start < last_page).then(|| (start + PAGE_ROWS).to_string());
+    (rows.drain(start..).take(PAGE_ROWS).collect(), next)
 }
 
 /// The previous and next buttons.

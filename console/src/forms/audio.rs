@@ -8,8 +8,10 @@ use super::SchemaForm;
 use super::control::{choice, localised_options, select, text_input};
 use super::specs::{PHRASES, Widget};
 use crate::api::operations::{list_media, preview_media};
+use crate::api::types::ReviewKind;
 use crate::components::{listen, load};
 use crate::lang::t;
+use crate::pages::media::review::Reviews;
 
 /// The option that switches to a text field, for names such as `{language}.wav`.
 const TYPE_A_NAME: &str = "{";
@@ -75,7 +77,9 @@ pub(super) fn picker(form: SchemaForm, at: &str, required: bool, default: &'stat
         };
         let player = move || {
             let application = application.clone();
-            name.get().map(|name| listen(move || preview_media(&application, &name)))
+            let name = name.get()?;
+            let status = Reviews::load(ReviewKind::Audio, &name).status(&name, Some(&application));
+            Some((listen(move || preview_media(&application, &name)), status))
         };
         view! { <div class="audio">{list}{player}</div> }.into_any()
     })

@@ -20,6 +20,7 @@ use crate::session;
 pub(super) struct ReferenceList {
     pub(super) resources: Vec<ReferenceItem>,
     users: Vec<Value>,
+    tariffs: Vec<Value>,
 }
 
 #[derive(Debug, Clone, Default, PartialEq, Deserialize)]
@@ -34,7 +35,7 @@ pub struct DocumentAccount(pub String);
 
 fn can_list(collection: &str) -> bool {
     untrack(|| match collection {
-        "trunk-documents" | "accounts" => session::is_operator(),
+        "trunk-documents" | "accounts" | "tariff-summaries" => session::is_operator(),
         "users" => session::has_scope("users:manage"),
         _ => session::has_scope("settings:read"),
     })
@@ -55,7 +56,7 @@ impl SchemaForm {
             lists.iter().find(|(name, _)| *name == collection).map(|(_, list)| *list)
         });
         cached.unwrap_or_else(|| {
-            let limit = if collection == "users" { "" } else { "500" };
+            let limit = if matches!(collection, "users" | "tariff-summaries") { "" } else { "500" };
             let account = use_context::<DocumentAccount>();
             let make_request = move || {
                 let request = Request::to("GET", &format!("/api/v1/{collection}"));
@@ -74,7 +75,7 @@ impl SchemaForm {
     /// A collection's keys and display names, tracked. Empty if the user cannot list it.
     pub(super) fn options(self, collection: &'static str) -> Vec<(String, String)> {
         let list = can_list(collection).then(|| self.reference_list(collection).get());
-        let ReferenceList { resources, users } = list.flatten().unwrap_or_default();
+        let ReferenceList { resources, users, tariffs } = list.flatten().unwrap_or_default();
         let resources = resources.into_iter().map(|ReferenceItem { key, document }| {
             let label = match collection {
                 "agents" => person(&key, &document),
@@ -86,7 +87,10 @@ impl SchemaForm {
             let email = user["email"].as_str().unwrap_or_default();
             (email.to_owned(), person(&pure::login::label(email, t("工号", "Agent")), user))
         });
-        resources.chain(users).collect()
+        let tariffs = tariffs.iter().map(|tariff| {
+            (tariff["name"].as_str().unwrap_or_default().to_owned(), display_name("", tariff))
+        });
+        resources.chain(users).chain(tariffs).collect()
     }
 
     /// A resource's display name, or else its key. Tracked.

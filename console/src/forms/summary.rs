@@ -201,7 +201,10 @@ impl SchemaForm {
         let is_whole = node.name == "DestinationDocument" || is_secret(before);
         if label.is_empty() || (before.is_object() && after.is_object() && !is_whole) {
             for key in node.keys(&sides) {
-                let label = self.child_label(node, &label, key);
+                let label = match node.child(key).name {
+                    "RateDocument" => format!("{label} {}", specs::rate_label(key)),
+                    _ => self.child_label(node, &label, key),
+                };
                 self.compare(node.child(key), label, sides.map(|side| &side[key]), rows);
             }
             return;

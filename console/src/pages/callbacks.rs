@@ -126,6 +126,7 @@ fn event_type(kind: &str) -> AnyView {
         (_, "cdr") => t("话单", "Call record"),
         (_, "status") => t("通话状态", "Call status"),
         ("campaign", _) => t("外呼任务", "Campaign"),
+        ("balance", _) => t("余额预警", "Low balance"),
         ("recording", _) => t("录音", "Recording"),
         ("voicemail", _) => t("语音留言", "Voicemail"),
         _ => "",

@@ -4,6 +4,7 @@ pub(crate) mod account;
 mod agents;
 pub(crate) mod auth;
 mod batches;
+mod billing;
 mod callbacks;
 mod calls;
 mod campaigns;
@@ -27,6 +28,7 @@ mod try_it;
 pub use auth::forgot_password::ForgotPasswordPage;
 pub use auth::sign_in::SignInPage;
 pub use auth::welcome::WelcomePage;
+pub use billing::FundsNotice;
 use leptos::prelude::*;
 use leptos_router::components::{FlatRoutes, Route};
 use leptos_router::hooks::use_params_map;
@@ -85,6 +87,14 @@ pub fn Pages() -> impl IntoView {
             <Route path=path!("/jobs") view=page(|| platform::jobs::JobsPage().into_any())/>
             <Route path=path!("/system") view=page(|| platform::system::SystemPage().into_any())/>
             <Route path=path!("/platform-audit") view=page(|| account::audit::PlatformAuditPage().into_any())/>
+            <Route path=path!("/billing") view=page(|| billing::BillingPage().into_any())/>
+            <Route path=path!("/balances") view=page(|| billing::BalancesPage().into_any())/>
+            <Route path=path!("/balances/:id") view=page(|| view! { <billing::BalancePage id=param("id")/> }.into_any())/>
+            <Route path=path!("/revenue") view=page(|| billing::RevenuePage().into_any())/>
+            <Route path=path!("/tariffs") view=page(|| resources::TariffsPage().into_any())/>
+            <Route path=path!("/review-queue") view=page(|| media::review::ReviewQueuePage().into_any())/>
+            <Route path=path!("/content-reviews") view=page(|| media::review::ContentReviewsPage().into_any())/>
+            <Route path=path!("/platform-do-not-call") view=page(|| do_not_call::PlatformDoNotCallPage().into_any())/>
             <Route path=path!("/:collection") view=page(|| view! { <resources::ResourcesPage collection=param("collection")/> }.into_any())/>
             <Route path=path!("/:collection/:id") view=page(|| view! { <resources::ResourcePage collection=param("collection") id=param("id")/> }.into_any())/>
         </FlatRoutes>

@@ -56,6 +56,11 @@ fn targets(
             ("recording_url", &document.recording_url, t("录音回调地址", "Recording callback URL")),
             ("agent_url", &document.agent_url, t("坐席事件回调地址", "Agent events URL")),
             ("note_url", &document.note_url, t("小结与备注回调地址", "Notes callback URL")),
+            (
+                "balance_url",
+                &document.balance_url,
+                t("余额预警回调地址", "Low-balance callback URL"),
+            ),
         ] {
             if url.is_some() {
                 targets

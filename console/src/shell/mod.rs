@@ -1,8 +1,10 @@
 //! The layout around every page: navigation, search and the user's preferences.
 
+mod features;
 mod navigation;
 mod search;
 
+pub use features::Features;
 use leptos::prelude::*;
 use navigation::Navigation;
 pub use navigation::{Denial, check_access};
@@ -12,7 +14,7 @@ use yunling_console_pure::login;
 use crate::api::types::Me;
 use crate::components::{icon, skeleton, toast_list};
 use crate::lang::{self, t};
-use crate::pages::{ForgotPasswordPage, Pages, SignInPage, WelcomePage};
+use crate::pages::{ForgotPasswordPage, FundsNotice, Pages, SignInPage, WelcomePage};
 use crate::session::{self, AuthState};
 use crate::theme::{self, Theme};
 use crate::{labels, names, phone, router};
@@ -48,6 +50,7 @@ pub fn Shell() -> impl IntoView {
 
 #[component]
 fn Layout(me: Me, language: Trigger) -> impl IntoView {
+    Features::provide();
     let is_menu_open = RwSignal::new(false);
     Effect::new(move |previous_path: Option<String>| {
         let path = router::path();
@@ -86,7 +89,7 @@ fn Layout(me: Me, language: Trigger) -> impl IntoView {
                 </footer>
             </div>
         </aside>
-        <main id="content" tabindex="-1"><ActingAccountBanner/><Pages/><phone::Dock/></main>
+        <main id="content" tabindex="-1"><ActingAccountBanner/><FundsNotice/><Pages/><phone::Dock/></main>
     }
 }
 

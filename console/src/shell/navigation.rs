@@ -2,7 +2,8 @@
 
 use leptos::prelude::*;
 
-use self::Audience::{Admins, All, Staff};
+use self::Audience::{Admins, All, Billed, Reviewed, Staff};
+use super::Features;
 use crate::api::types::Role;
 use crate::components::icon;
 use crate::lang::t;
@@ -19,6 +20,10 @@ enum Audience {
     Staff,
     /// Every other role.
     Admins,
+    /// `Admins` of an account that is billed.
+    Billed,
+    /// `Admins` of an account under content review.
+    Reviewed,
 }
 
 struct Entry {
@@ -82,6 +87,18 @@ const GROUPS: &[Group] = &[
         ],
     },
     Group {
+        icon: "gate",
+        zh: "计费与管控",
+        en: "Billing and controls",
+        entries: &[
+            entry("/balances", "账号余额", "Balances", OPERATOR, All),
+            entry("/tariffs", "资费", "Tariffs", OPERATOR, All),
+            entry("/revenue", "收入与成本", "Revenue", OPERATOR, All),
+            entry("/review-queue", "内容审核", "Content review", OPERATOR, All),
+            entry("/platform-do-not-call", "平台禁呼名单", "Platform do not call", OPERATOR, All),
+        ],
+    },
+    Group {
         icon: "phone",
         zh: "通话",
         en: "Calls",
@@ -138,6 +155,7 @@ const GROUPS: &[Group] = &[
             entry("/caller-ids", "显示号码", "Caller IDs", "settings:read", Admins),
             entry("/caller-id-pools", "号码池", "Caller ID pools", "settings:read", Admins),
             entry("/media", "语音文件", "Audio files", "media:read", Admins),
+            entry("/content-reviews", "审核状态", "Review status", "media:read", Reviewed),
         ],
     },
     Group {
@@ -158,6 +176,7 @@ const GROUPS: &[Group] = &[
         entries: &[
             entry("/users", "用户", "Users", "users:manage", All),
             entry("/sub-accounts", "子账号", "Sub-accounts", "accounts:manage", All),
+            entry("/billing", "费用中心", "Billing", "billing:read", Billed),
             entry("/usage", "用量", "Usage", "calls:read", Admins),
             entry("/limits", "限额", "Limits", "settings:read", Admins),
             entry("/audit", "审计日志", "Audit log", "audit:read", Admins),
@@ -198,8 +217,17 @@ impl Entry {
             && match self.audience {
                 All => true,
                 Staff => is_centre_staff(),
-                Admins => !is_centre_staff(),
+                Admins | Billed | Reviewed => !is_centre_staff(),
             }
+    }
+
+    /// Whether the operator has turned the page's feature on. Tracked.
+    fn is_enabled(&self, features: Features) -> bool {
+        match self.audience {
+            Billed => features.has_billing.get(),
+            Reviewed => features.has_review.get(),
+            All | Staff | Admins => true,
+        }
     }
 
     fn contains(&self, path: &str) -> bool {
@@ -227,7 +255,8 @@ pub fn Navigation() -> impl IntoView {
     let groups = GROUPS.iter().filter(|group| group.entries.iter().any(Entry::is_listed));
     let groups = groups.enumerate().map(|(index, group)| {
         // Supervisors, and operators outside an account, have few groups.
-        let starts_open = index < 2 && (is_centre_staff() || session::account().is_none());
+        let starts_open =
+            if is_centre_staff() { index < 2 } else { index == 0 && session::account().is_none() };
         view! { <NavGroup group starts_open/> }
     });
     view! { <nav aria-label=t("主导航", "Main")>{pinned.collect_view()}{groups.collect_view()}</nav> }
@@ -262,9 +291,12 @@ fn NavGroup(group: &'static Group, starts_open: bool) -> impl IntoView {
 
 #[component]
 fn NavLink(entry: &'static Entry, #[prop(optional)] icon_name: &'static str) -> impl IntoView {
+    let features = Features::current();
     view! {
-        <a href=router::href(entry.path) aria-current=move || entry.is_current().then_some("page")>
-            {icon(icon_name)}{t(entry.zh, entry.en)}
-        </a>
+        <Show when=move || entry.is_enabled(features)>
+            <a href=router::href(entry.path) aria-current=move || entry.is_current().then_some("page")>
+                {icon(icon_name)}{t(entry.zh, entry.en)}
+            </a>
+        </Show>
     }
 }

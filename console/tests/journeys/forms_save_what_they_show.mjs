@@ -154,6 +154,10 @@ const everyForm = async ({ url, api, application, go, operator, open, signIn, pi
   assert.equal(trunk.document.enabled, false);
   const trunks = ["rows", "carrier-a"];
   await create("routes", "RouteDocument", { prefix: "+86139", trunks });
+  await create("tariffs", "TariffDocument", {
+    name: "rows", title: "多行",
+    rates: [{ prefix: "*", price: "0.10", increment_s: 6 }, { prefix: "+86139", direction: "inbound", price: "0.000001", increment_s: 1, effective_from: "2031-10-01" }],
+  });
   await go(page, "账号管理");
   await page.getByRole("row").filter({ hasText: "正常" }).getByRole("button", { name: "进入" }).click();
   await page.getByRole("heading", { name: "概览" }).waitFor();

@@ -40,6 +40,7 @@ journeys! {
     an_operator_sets_holidays_and_areas
     an_announcement_is_labelled_and_recognised
     a_campaign_goes_from_its_list_to_its_report
+    a_tenant_is_charged_and_reviewed
     settings_are_changed_after_a_look_at_the_changes
     settings_have_chinese_names
     forms_save_what_they_show

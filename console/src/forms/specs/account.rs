@@ -28,6 +28,7 @@ pub(super) fn fields(schema: &str) -> &'static [FieldSpec] {
                 field("inbound_url", "呼入路由地址", "Inbound routing URL").hint("呼入号码未设置去向时，由该地址决定。", "Routes calls to inbound numbers that have no destination.").widget(URL),
                 field("agent_url", "坐席事件回调地址", "Agent events URL").hint("接收坐席的状态和通话事件。", "Receives agents' status and call events.").widget(URL),
                 field("note_url", "小结与备注回调地址", "Notes callback URL").hint("坐席每次修改通话小结或备注时推送。", "Receives each change to a call's disposition or note.").widget(URL),
+                field("balance_url", "余额预警回调地址", "Low-balance callback URL").hint("开启计费后，余额降至预警值时推送。", "Notified when a billed account's balance falls to its alert threshold.").widget(URL).advanced(),
                 section("通话", "Calls"),
                 field("dispositions", "通话小结选项", "Dispositions").hint("用于外呼、直线来电，以及未设置小结选项的队列。", "For outbound and direct calls, and for queues that have none."),
                 field("record_agent_calls", "坐席通话录音", "Record agent calls").hint("适用于呼叫转移和不经队列的坐席通话。", "For forwarded calls and agent calls outside queues."),
@@ -144,6 +145,15 @@ pub(super) fn fields(schema: &str) -> &'static [FieldSpec] {
                     field("cdr_keep_days", "话单保留天数", "Call record retention (days)")
                         .hint("留空则永久保留。", "Leave empty to keep them indefinitely."),
                     field("limits", "限额", "Limits"),
+                    section("计费与审核", "Billing and review").hint("只有平台运营方可以修改。", "Only the operator can change these."),
+                    field("billing", "计费", "Billing").hint(
+                        "添加后，通话需要余额或授信额度。未添加的子账号使用上级账号的资费和余额。",
+                        "Calls then need a balance or credit. Without it, a sub-account uses its parent's.",
+                    ),
+                    field("content_review", "内容审核", "Content review").hint(
+                        "本账号及子账号只能播放已通过的内容，现有内容也需审核。",
+                        "The account and its sub-accounts play only approved content. This includes what they already have.",
+                    ),
                     section("访问权限", "Access"),
                     field("parent", "上级账号", "Parent account")
                         .hint(

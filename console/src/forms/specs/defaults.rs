@@ -26,6 +26,11 @@ pub fn default(schema: &str, field: &str) -> &'static str {
         ("SessionIntervalsDocument", "min_s") => "90",
         ("SessionIntervalsDocument", "refresher") => t("由对端决定", "The peer chooses"),
 
+        ("RateDocument", "direction") => "outbound",
+        ("RateDocument", "first_block_s" | "increment_s") => "60",
+        ("RateDocument", "connection_fee") | ("BillingDocument", "credit_limit") => "0",
+        ("BillingDocument", "low_balance") => t("不预警", "No alert"),
+
         ("AccountDocument", "status") => "active",
         ("AccountDocument", "zone")
         | ("LimitsDocument", "queue_max_len")
@@ -34,6 +39,7 @@ pub fn default(schema: &str, field: &str) -> &'static str {
         }
         ("AccountDocument", "limits")
         | ("LimitsDocument" | "CampaignCaps", _)
+        | ("BillingDocument", "daily_limit" | "monthly_limit")
         | ("NewCampaign", "caps")
         | ("TrunkDocument", "max_calls" | "max_cps")
         | ("QueueDocument", "max_waiting" | "max_wait_s") => t("不限", "No limit"),

@@ -1,12 +1,14 @@
 //! The label, hint and widget of each document field, in display order.
 
 mod account;
+mod billing;
 mod campaign;
 mod centre;
 mod defaults;
 mod flow;
 mod platform;
 
+pub use billing::rate_label;
 pub use defaults::default;
 
 use crate::lang::t;
@@ -134,8 +136,14 @@ impl FieldSpec {
 }
 
 pub fn for_schema(schema: &str) -> &'static [FieldSpec] {
-    let tables =
-        [campaign::fields, account::fields, centre::fields, flow::fields, platform::fields];
+    let tables = [
+        campaign::fields,
+        account::fields,
+        centre::fields,
+        flow::fields,
+        platform::fields,
+        billing::fields,
+    ];
     tables.iter().map(|table| table(schema)).find(|table| !table.is_empty()).unwrap_or_default()
 }
 
@@ -235,6 +243,8 @@ pub fn value_label(value: &str) -> &str {
         "no_answer" => t("无人接听", "No answer"),
         "failed" => t("接续失败", "Connection failed"),
         "unconfirmed" => t("接听但未按键确认", "Answered, not confirmed"),
+        "outbound" => t("呼出", "Outbound"),
+        "inbound" => t("呼入", "Inbound"),
         "browser" => t("网页电话", "WebPhone"),
         "sip" => t("SIP 话机", "SIP phone"),
         "pstn" => t("普通电话", "PSTN phone"),

@@ -1,5 +1,6 @@
 //! Field specs for trunks and routes.
 
+use super::billing::TARIFF;
 use super::{FieldSpec, GENERAL, IDENTIFIER, TITLE, Widget, field, section};
 
 pub(super) fn fields(schema: &str) -> &'static [FieldSpec] {
@@ -23,6 +24,8 @@ pub(super) fn fields(schema: &str) -> &'static [FieldSpec] {
                     field("caller_format", "主叫号码格式", "Caller ID format"),
                     field("home_area", "本地区号", "Local area code").hint("呼叫外地手机时加拨 0。","Adds a leading 0 to out-of-area mobile numbers.",).widget(Widget::Example("010")),
                     field("hang_up_on_announcement", "识别到提示音后立即挂机", "Hang up on a carrier announcement").hint("识别出空号、关机等提示音后不再等待，尽早释放线路。", "Frees the channel as soon as an announcement such as “switched off” is recognised.").on_new_line(),
+                    section("成本", "Cost"),
+                    field("cost_tariff", "成本资费", "Cost tariff").hint("运营商的收费标准，客户不可见。", "What the carrier charges. Customers cannot see it.").widget(TARIFF),
                     section("注册与探测", "Registration and probes"),
                     field("register_user", "注册用户名", "Registration user").advanced(),
                     field("register_expires_s","注册有效期（秒）","Registration expiry (seconds)",).advanced(),

@@ -40,7 +40,9 @@ fn columns() -> Vec<Column<PolicyRule>> {
             labels::policy_rule(&rule.name).to_owned().into_any()
         }),
         column(t("值", "Value"), "num", |rule| match &rule.value {
-            Some(serde_json::Value::String(text)) => text.clone().into_any(),
+            Some(serde_json::Value::String(text)) => {
+                labels::policy_value(text).to_owned().into_any()
+            }
             Some(value) => value.to_string().into_any(),
             None => t("不限", "Unlimited").into_any(),
         }),
@@ -111,8 +113,8 @@ fn PlatformDefaults(account: String) -> impl IntoView {
         columns.push(column(t("配置项", "Configuration key"), "mono", |rule| rule.name.clone().into_any()));
         view! {
             <p class="soft first">{t(
-                "默认值在服务器配置文件的 calls: 下设置，可在账号设置中单独覆盖。",
-                "Defaults are set under calls: in the server configuration file. Edit an account to override them.",
+                "默认值在服务器配置文件的 calls: 下设置，可在账号设置中单独覆盖。号码频次、最短保留天数和合成语音标识在 safeguards: 下设置，对所有账号生效。",
+                "Defaults are set under calls: in the server configuration file. Edit an account to override them. Limits per number, minimum retention and the speech label are set under safeguards:, for every account.",
             )}</p>
             {table(&rules, &columns, None)}
         }

@@ -5,8 +5,8 @@ use leptos::prelude::*;
 use crate::api::operations::{download_usage_workbook, get_usage};
 use crate::api::types::{MonthlyUsage, UsageCounts};
 use crate::components::{
-    Bar, EmptyState, Filters, PageHeader, Section, bar_chart, choice, column, description_list,
-    load, table,
+    Bar, EmptyState, Field, Filters, PageHeader, Section, bar_chart, choice, column,
+    description_list, load, table,
 };
 use crate::lang::t;
 use crate::pages::reports::XlsxButton;
@@ -39,16 +39,11 @@ pub fn UsagePage() -> impl IntoView {
         id_name_pairs
     });
     let fields = move || {
-        let options = |first: &str, others: Vec<(String, String)>, name, label| {
-            let others =
-                others.iter().map(|(value, option_label)| (value.as_str(), option_label.as_str()));
-            choice(name, label, &std::iter::once(("", first)).chain(others).collect::<Vec<_>>())
-        };
-        let earlier = earlier_months().into_iter().map(|month| (month.clone(), month)).collect();
-        let fields = vec![
-            options(t("本月", "This month"), earlier, "month", t("月份", "Month")),
-            options(t("全部", "All"), applications.get(), "application", t("应用", "Application")),
-        ];
+        let applications = applications.get();
+        let mut options = vec![("", t("全部", "All"))];
+        options.extend(applications.iter().map(|(id, name)| (id.as_str(), name.as_str())));
+        let fields =
+            vec![month_filter(MONTHS), choice("application", t("应用", "Application"), &options)];
         view! { <Filters fields/> }
     };
     let subtitle = t(
@@ -62,13 +57,17 @@ pub fn UsagePage() -> impl IntoView {
     }
 }
 
-/// The months before this one, newest first.
-fn earlier_months() -> Vec<String> {
+/// A filter with the last `count` months, newest first.
+pub fn month_filter(count: u32) -> Field {
     let today = time::format_datetime(time::now());
     let number = |from, to| today.get(from..to).and_then(|digits: &str| digits.parse().ok());
     let current: u32 = number(0, 4).unwrap_or(2000) * 12 + number(5, 7).unwrap_or(1) - 1;
-    let months = (1..MONTHS).map(|back| current - back);
-    months.map(|month| format!("{}-{:02}", month / 12, month % 12 + 1)).collect()
+    let months = (1..count).map(|back| current - back);
+    let months: Vec<_> =
+        months.map(|month| format!("{}-{:02}", month / 12, month % 12 + 1)).collect();
+    let mut options = vec![("", t("本月", "This month"))];
+    options.extend(months.iter().map(|month| (month.as_str(), month.as_str())));
+    choice("month", t("月份", "Month"), &options)
 }
 
 fn render(month: MonthlyUsage) -> AnyView {

@@ -6,7 +6,7 @@ use leptos::prelude::*;
 pub use new::NewBatchPage;
 
 use super::calls::{ExportProgress, announcements};
-use super::campaigns::{pause_reason, progress, state_badge};
+use super::campaigns::{pause_reason, progress, resumes_by_itself, state_badge};
 use crate::api::operations::{
     cancel_batch, create_cdr_export, get_batch, list_batches, pause_batch, resume_batch,
 };
@@ -140,6 +140,17 @@ fn render(batch: Batch) -> AnyView {
 fn Controls(id: StoredValue<String>, batch: Load<Batch>) -> impl IntoView {
     // Re-rendering for every count would close an open confirmation dialog.
     let state = Memo::new(move |_| batch.get().map(|current| current.state));
+    let will_resume = Memo::new(move |_| {
+        batch.get().is_some_and(|current| resumes_by_itself(current.pause_reason.as_deref()))
+    });
+    let keep_paused = move || {
+        let on_click = move |mutation: Mutation| {
+            mutation.run(pause_batch(&id.get_value()).send(), move |updated| batch.set(updated));
+        };
+        will_resume.get().then(
+            || view! { <ActionButton icon="pause" label=t("保持暂停", "Keep paused") on_click/> },
+        )
+    };
     let cancel = move |mutation: Mutation, open: RwSignal<bool>| {
         mutation.run(cancel_batch(&id.get_value()).send(), move |updated| {
             open.set(false);
@@ -161,6 +172,7 @@ fn Controls(id: StoredValue<String>, batch: Load<Batch>) -> impl IntoView {
         };
         Some(view! {
             <ActionButton icon label on_click=toggle/>
+            {keep_paused}
             <Confirm label=t("取消批次", "Cancel batch") message on_confirm=cancel/>
         })
     }

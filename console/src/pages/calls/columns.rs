@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 
 use crate::api::types::{CallDetailRecord, CallSummary, CdrOutcome};
-use crate::components::{Column, Menu, Tone, badge, column, column_with, id_chip};
+use crate::components::{Column, Menu, Tone, badge, column, column_with, id_chip, money};
 use crate::lang::t;
 use crate::names::{self, Kind};
 use crate::pages::conversation::Playback;
@@ -41,6 +41,12 @@ fn all() -> Vec<NamedColumn> {
         ("agent", call(t("坐席", "Agent"), "names", |call| call.agents.clone())),
         ("result", column(t("结果", "Result"), "outcome", result)),
         ("length", column(t("通话时长", "Talk time"), "num", talk_time)),
+        (
+            "charge",
+            column(t("费用", "Charge"), "num", |cdr| {
+                cdr.total_charge.as_deref().map(money).into_any()
+            }),
+        ),
         (
             "wait",
             call(t("排队时长", "Wait time"), "num labelled", |call| {
@@ -159,6 +165,7 @@ pub fn visible(
         .into_iter()
         // Only notifications have a confirmation key.
         .filter(|(name, _)| *name != "key" || rows.iter().any(|cdr| !cdr.input_key.is_empty()))
+        .filter(|(name, _)| *name != "charge" || rows.iter().any(|cdr| cdr.total_charge.is_some()))
         .filter(|(name, _)| *name != "note" || has_notes)
         .filter(|(name, _)| !is_hidden(&hidden, name) || is_searched(name))
         .map(|(_, column)| column)
@@ -170,7 +177,8 @@ pub fn visible(
 #[component]
 pub fn ColumnChooser(hidden: RwSignal<String>) -> impl IntoView {
     // The first column links to the conversation and cannot be hidden.
-    let lines = all().into_iter().skip(1).map(|(name, column)| {
+    // The charge appears by itself, and only with billed calls.
+    let lines = all().into_iter().skip(1).filter(|(name, _)| *name != "charge").map(|(name, column)| {
         let change = move |_| {
             hidden.update(|hidden| {
                 let others: Vec<&str> = hidden.split(' ').filter(|entry| *entry != name && !entry.is_empty()).collect();

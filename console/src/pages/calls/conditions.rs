@@ -272,7 +272,7 @@ fn value_label<'a>(name: &str, value: &'a str) -> &'a str {
         ("byeType", "2") => t("被叫未接通", "Callee not reached"),
         ("byeType", "3") => t("主叫挂断", "Caller hung up"),
         ("byeType", "4") => t("被叫挂断", "Callee hung up"),
-        ("byeType", _) => t("达到最大时长", "Max duration reached"),
+        ("byeType", _) => t("达到时长或费用上限", "Time or funds ran out"),
         _ => value,
     }
 }

@@ -10,7 +10,7 @@ use super::redial::RedialButton;
 use super::report::Report;
 use super::runs::{Runs, is_recurring};
 use super::settings::{SettingsForm, SettingsSummary};
-use super::{CampaignId, SCOPE, slices, state};
+use super::{CampaignId, SCOPE, resumes_by_itself, slices, state};
 use crate::api::operations::{cancel_campaign, get_campaign, pause_campaign, resume_campaign};
 use crate::api::types::Campaign;
 use crate::components::{
@@ -74,6 +74,20 @@ fn progress_panel(current: Campaign) -> AnyView {
 fn Actions(id: CampaignId, campaign: Load<Campaign>) -> impl IntoView {
     // Re-rendering for every count would close an open confirmation dialog.
     let state = Memo::new(move |_| campaign.get().map(|current| current.progress.state));
+    let will_resume = Memo::new(move |_| {
+        campaign
+            .get()
+            .is_some_and(|current| resumes_by_itself(current.progress.pause_reason.as_deref()))
+    });
+    let keep_paused = move || {
+        let on_click = move |mutation: Mutation| {
+            mutation
+                .run(pause_campaign(&id.get_value()).send(), move |updated| campaign.set(updated));
+        };
+        will_resume.get().then(
+            || view! { <ActionButton icon="pause" label=t("保持暂停", "Keep paused") on_click/> },
+        )
+    };
     let toggle = move || {
         let (icon, label, request) = match state.get()?.as_str() {
             "running" => ("pause", t("暂停", "Pause"), pause_campaign(&id.get_value())),
@@ -113,6 +127,7 @@ fn Actions(id: CampaignId, campaign: Load<Campaign>) -> impl IntoView {
     };
     view! {
         {toggle}
+        {keep_paused}
         {cancel}
         <ButtonLink to=format!("/campaigns/~new?from={}", id.get_value()) icon="copy" label=t("复制任务", "Duplicate")/>
         <RedialButton campaign/>

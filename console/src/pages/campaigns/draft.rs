@@ -8,7 +8,7 @@ use super::preview::Rehearsal;
 use super::settings::{SettingsForm, SettingsSummary};
 use super::{CampaignId, SCOPE};
 use crate::api::operations::start_campaign;
-use crate::api::types::{Campaign, CampaignContent};
+use crate::api::types::{Campaign, CampaignContent, CampaignEstimate};
 use crate::components::{Dialog, Form, Load, Mutation, Section, column, icon, table, toast};
 use crate::forms::content_label;
 use crate::lang::t;
@@ -22,11 +22,12 @@ pub fn Draft(id: CampaignId, campaign: Load<Campaign>) -> impl IntoView {
     let (revision, is_editing) = (RwSignal::new(0_u32), RwSignal::new(false));
     let plan_and_start = move || {
         revision.track();
+        let estimate = RwSignal::new(None);
         has_list.get().then(|| {
             view! {
                 <Section title=t("2. 预检", "2. Dry run")>
-                    <DryRun id/>
-                    {session::has_scope(SCOPE).then(|| view! { <StartButton id campaign/> })}
+                    <DryRun id estimate/>
+                    {session::has_scope(SCOPE).then(|| view! { <StartButton id campaign estimate/> })}
                 </Section>
             }
         })
@@ -62,9 +63,13 @@ pub fn Draft(id: CampaignId, campaign: Load<Campaign>) -> impl IntoView {
     }
 }
 
-/// Starts the campaign after a confirmation that shows the size of its list.
+/// Starts the campaign after a confirmation that shows the size of its list and its cost.
 #[component]
-fn StartButton(id: CampaignId, campaign: Load<Campaign>) -> impl IntoView {
+fn StartButton(
+    id: CampaignId,
+    campaign: Load<Campaign>,
+    estimate: RwSignal<Option<CampaignEstimate>>,
+) -> impl IntoView {
     let (open, mutation) = (RwSignal::new(false), Mutation::new());
     let start = move |_| {
         mutation.run(start_campaign(&id.get_value()).send(), move |started| {
@@ -80,6 +85,7 @@ fn StartButton(id: CampaignId, campaign: Load<Campaign>) -> impl IntoView {
         <Dialog open title>
             <Form mutation submit=title on_submit=start>
                 <p>{question}{move || campaign.get().map(|current| current.progress.total)}</p>
+                {move || estimate.get().map(super::estimate::view)}
             </Form>
         </Dialog>
     }

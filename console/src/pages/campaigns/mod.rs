@@ -3,6 +3,7 @@
 mod contact_list;
 mod detail;
 mod draft;
+mod estimate;
 mod new;
 mod numbers;
 mod plan;
@@ -118,9 +119,25 @@ pub fn pause_reason(reason: Option<&str>) -> Option<AnyView> {
             "语音合成服务不可用，恢复后可继续",
             "Text to speech is unavailable. Resume once it is back",
         ),
+        "insufficient_funds" => {
+            t("余额不足，充值后自动继续", "Out of funds. Resumes by itself after a top-up")
+        }
+        "spending_limit" => t(
+            "已达消费上限，额度恢复后自动继续",
+            "Spending limit reached. Resumes by itself once the limit allows",
+        ),
+        "content_not_approved" => t(
+            "内容未通过审核，通过后自动继续",
+            "The content is not approved. Resumes by itself once it is",
+        ),
         other => other,
     };
     Some(view! { <small class="soft">{text.to_owned()}</small> }.into_any())
+}
+
+/// Whether the platform ends this pause. Pausing again leaves that to the user.
+pub fn resumes_by_itself(reason: Option<&str>) -> bool {
+    matches!(reason, Some("insufficient_funds" | "spending_limit" | "content_not_approved"))
 }
 
 /// A campaign's state, with the next run of a recurring campaign, or a link from a run to its

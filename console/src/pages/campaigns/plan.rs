@@ -5,18 +5,25 @@ use leptos::prelude::*;
 use super::CampaignId;
 use super::detail::rules_table;
 use crate::api::operations::plan_campaign;
-use crate::api::types::{CampaignPlan, PlannedNumber};
+use crate::api::types::{CampaignEstimate, CampaignPlan, PlannedNumber};
 use crate::components::{Bar, EmptyState, Section, Tone, badge, bar_chart, column, load, table};
 use crate::lang::t;
 use crate::time;
 
 #[component]
-pub fn DryRun(id: CampaignId) -> impl IntoView {
-    load(move || plan_campaign(&id.get_value())).show(render)
+pub fn DryRun(
+    id: CampaignId,
+    /// Receives the plan's estimate.
+    #[prop(optional)]
+    estimate: RwSignal<Option<CampaignEstimate>>,
+) -> impl IntoView {
+    let plan = load(move || plan_campaign(&id.get_value()));
+    Effect::new(move |_| estimate.set(plan.get().and_then(|plan| plan.estimate)));
+    plan.show(render)
 }
 
 fn render(plan: CampaignPlan) -> AnyView {
-    let CampaignPlan { at, later, never, now, numbers, refused, waiting } = plan;
+    let CampaignPlan { at, estimate, later, never, now, numbers, refused, waiting } = plan;
     if waiting == 0 {
         let title = t("没有待呼叫的号码", "No numbers left to call");
         return view! { <EmptyState title/> }.into_any();
@@ -69,6 +76,7 @@ fn render(plan: CampaignPlan) -> AnyView {
     ];
     let numbers = table(&numbers, &columns, None);
     view! {
+        {estimate.map(super::estimate::view)}
         <p class="num">{caption}</p>{chart}{excluded}
         <Section title=t("前 200 个号码", "First 200 numbers")>{numbers}</Section>
     }

@@ -1,11 +1,12 @@
 //! The table of a conversation's legs: routing, timing and media quality.
 
 use leptos::prelude::*;
+use yunling_console_pure::money::{is_zero, yuan};
 use yunling_console_pure::national;
 
 use super::{localised, state};
 use crate::api::types::TimelineLeg;
-use crate::components::{Tone, badge, column, table};
+use crate::components::{Tone, badge, column, money, table};
 use crate::lang::t;
 use crate::names::{self, Kind};
 use crate::{labels, time};
@@ -34,7 +35,7 @@ fn name(leg: &TimelineLeg) -> &'static str {
 }
 
 pub fn view(legs: &[TimelineLeg]) -> AnyView {
-    let columns = vec![
+    let mut columns = vec![
         column(t("通话方", "Party"), "", |leg: &TimelineLeg| {
             (name(leg), " ", leg.agent_no.as_ref().map(|agent| names::view(Kind::Agent, agent)))
                 .into_any()
@@ -79,7 +80,28 @@ pub fn view(legs: &[TimelineLeg]) -> AnyView {
             quality(leg, |quality| format!("{} ms", quality.jitter_ms))
         }),
     ];
+    if legs.iter().any(|leg| leg.charge.is_some()) {
+        columns.push(column(t("费用", "Charge"), "brief", charge));
+    }
     table(legs, &columns, None)
+}
+
+/// The amount, and how it was calculated.
+fn charge(leg: &TimelineLeg) -> AnyView {
+    let Some(charge) = &leg.charge else { return "—".into_any() };
+    let basis = (!is_zero(&charge.amount)).then(|| {
+        let time = format!(
+            "{}{} × {}{}",
+            charge.billed_s,
+            t(" 秒", " s"),
+            yuan(&charge.price),
+            t("/分钟", "/min")
+        );
+        let fee = (!is_zero(&charge.connection_fee))
+            .then(|| format!(" + {}", yuan(&charge.connection_fee)));
+        view! { <small class="soft num">{time}{fee}</small> }
+    });
+    view! { <span class="stack">{money(&charge.amount)}{basis}</span> }.into_any()
 }
 
 fn duration_between(from: Option<&String>, to: Option<&String>) -> AnyView {

@@ -25,7 +25,7 @@ use crate::api::types::{
 };
 use crate::api::{Failure, subscribe};
 use crate::components::{
-    Load, PageHeader, Section, Tabs, Tone, badge, description_list, id_chip, load, nothing,
+    Load, PageHeader, Section, Tabs, Tone, badge, description_list, id_chip, load, money, nothing,
 };
 use crate::lang::{is_english, t};
 use crate::names::{self, Kind};
@@ -168,7 +168,7 @@ fn Details(
         if streamed.len() > loaded_events.len() { streamed } else { loaded_events.clone() }
     });
     let count = deliveries.len();
-    let has_failed_delivery = deliveries.iter().any(|delivery| callbacks::is_failed(delivery));
+    let has_failed_delivery = deliveries.iter().any(callbacks::is_failed);
     let (conversation_id, request_id) = (conversation.id.clone(), conversation.request_id.clone());
     let caller_ids = legs::caller_ids(&conversation.kind, &legs);
     let legs = StoredValue::new(legs);
@@ -280,6 +280,7 @@ fn summary(conversation: TimelineHead, caller_ids: Option<String>, hang_up: Hang
     }
     entries.push((t("开始时间", "Start time"), time::timestamp(&conversation.started_at)));
     entries.extend(service);
+    entries.extend(conversation.total_charge.map(|total| (t("费用", "Charge"), money(&total))));
     if !is_inbound {
         entries.push((t("请求 ID", "Request ID"), id_chip(&conversation.request_id)));
     }

@@ -6,6 +6,8 @@ use super::Guide;
 use crate::components::{Callout, Form, Mutation, Tone};
 use crate::lang::t;
 use crate::pages::resources::Diagram;
+use crate::router;
+use crate::shell::Features;
 
 #[component]
 pub(super) fn PublishStep(guide: Guide) -> impl IntoView {
@@ -18,6 +20,7 @@ pub(super) fn PublishStep(guide: Guide) -> impl IntoView {
             view! { <Callout tone=Tone::Warn>{t("这个语音导航在向导之外修改过。再次发布会覆盖那些修改，之后可在它的“版本”中回滚。", "This flow was edited outside the guide. Publishing replaces those edits; its Versions tab can restore them.")}</Callout> }
         })
     };
+    let has_review = Features::current().has_review;
     let on_submit = move |_| {
         let flows = guide.account.read_untracked().flows.clone();
         // Stored before the request, so that a repeat after a lost response finds the same flow.
@@ -37,6 +40,12 @@ pub(super) fn PublishStep(guide: Guide) -> impl IntoView {
     view! {
         <p class="soft">{t("来电将按下图处理。发布后，可以在“语音导航”中继续调整。", "Calls will follow this diagram. Once it is published, you can refine it under IVR flows.")}</p>
         {warning}
+        <Show when=move || has_review.get()>
+            <Callout tone=Tone::Warn>
+                {t("提示语通过平台运营方审核后，来电才能听到。", "Callers hear the prompts only once the platform operator approves them. ")}
+                <a href=router::href("/content-reviews")>{t("查看审核状态", "View review status")}</a>
+            </Callout>
+        </Show>
         <Form mutation submit=t("发布并继续", "Publish and continue") on_submit><Diagram document/></Form>
     }
 }

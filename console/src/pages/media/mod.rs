@@ -2,6 +2,7 @@
 
 pub mod application;
 mod recorder;
+pub mod review;
 mod speech;
 mod upload;
 mod voices;
@@ -10,6 +11,7 @@ use leptos::prelude::*;
 pub use recorder::Recorder;
 pub use upload::AudioUpload;
 
+use self::review::Reviews;
 use self::speech::SpeechForm;
 use self::upload::RecordingForm;
 use self::voices::BuiltInVoices;
@@ -17,7 +19,7 @@ use crate::api::Failure;
 use crate::api::operations::{
     delete_media, download_media, list_applications, list_media, preview_media,
 };
-use crate::api::types::{Media, MediaPage as Files};
+use crate::api::types::{Media, MediaPage as Files, ReviewKind};
 use crate::components::{
     ButtonLink, Column, Confirm, Dialog, Download, EmptyState, Listing, Load, Mutation, PageHeader,
     Tone, badge, choice, column, column_with, cursor, icon, listen, load,
@@ -74,6 +76,8 @@ fn Library(applications: Vec<(String, String)>) -> impl IntoView {
     });
     let files =
         load(move || list_media(&selected.get()).param("limit", "50").param("cursor", &cursor()));
+    let reviews = Reviews::load(ReviewKind::Audio, "");
+    Effect::watch(move || files.get(), move |_, _, _| reviews.reload(), false);
     let choose = move |event| {
         let id = event_target_value(&event);
         application::remember(&id);
@@ -93,7 +97,7 @@ fn Library(applications: Vec<(String, String)>) -> impl IntoView {
             <div class="filters" on:change=choose>{picker}</div>
             {can_edit.then(|| view! { <AddButtons application=selected.into() files/> })}
         </div>
-        <Listing data=files rows=|page: Files| (page.media, page.next_cursor) columns=move || columns(can_edit, files)>
+        <Listing data=files rows=|page: Files| (page.media, page.next_cursor) columns=move || columns(can_edit, files, reviews)>
             <EmptyState title=t("该应用还没有语音文件", "This application has no audio files yet") advice/>
         </Listing>
     }
@@ -131,8 +135,8 @@ fn destination(application: Signal<String>) -> AnyView {
         .into_any()
 }
 
-fn columns(can_edit: bool, files: Load<Files>) -> Vec<Column<Media>> {
-    vec![
+fn columns(can_edit: bool, files: Load<Files>, reviews: Reviews) -> Vec<Column<Media>> {
+    let mut columns = vec![
         column(t("名称", "Name"), "", |media: &Media| media.name.clone().into_any()),
         column(t("时长", "Duration"), "num", |media| {
             time::format_duration(f64::from(media.length_ms) / 1_000.0).into_any()
@@ -149,7 +153,9 @@ fn columns(can_edit: bool, files: Load<Files>) -> Vec<Column<Media>> {
         column_with("", "", move |media: &Media| {
             view! { <FileActions media=media.clone() can_edit files/> }.into_any()
         }),
-    ]
+    ];
+    columns.splice(1..1, reviews.column(|media: &Media| (&media.name, Some(&media.appid))));
+    columns
 }
 
 #[component]

@@ -143,7 +143,7 @@ fn RowActions(
         });
     };
     view! {
-        <span class="area-actions">
+        <span class="row-actions">
             <button type="button" on:click=move |_| edit.run(area.clone())>{t("编辑", "Edit")}</button>
             <Confirm label=t("删除", "Delete") message on_confirm/>
         </span>

@@ -5,6 +5,7 @@ use leptos::prelude::*;
 use super::delete_account::DeleteAccount;
 use super::form::{NewResource, ResourceForm};
 use super::kinds::{ResourceKind, find_kind};
+use super::tariff::RatesTab;
 use super::yaml::YamlTab;
 use super::{Resource, extra, flow};
 use crate::api::Failure;
@@ -16,6 +17,7 @@ use crate::lang::t;
 use crate::pages::account::credentials;
 use crate::pages::agents::{AgentLogin, QueueMembers};
 use crate::pages::errors::NotFound;
+use crate::pages::media::review::{self, ReviewNotice};
 use crate::{router, session, time};
 
 /// Shows the creation form if `id` is `~new`.
@@ -39,11 +41,15 @@ pub fn ResourcePage(collection: String, id: String) -> impl IntoView {
         "agents" if session::has_scope("users:manage") => Some(("login", t("登录账号", "Login"))),
         _ => None,
     };
-    let tabs = [("form", t("表单", "Form"))].into_iter().chain(extra_tab).chain([("yaml", "YAML")]);
+    let rates_tab = (kind.path == "tariffs").then(|| ("rates", t("费率", "Rates")));
+    let tabs = [rates_tab, Some(("form", t("表单", "Form"))), extra_tab, Some(("yaml", "YAML"))]
+        .into_iter()
+        .flatten();
     let on_change = Callback::new(move |()| resource.reload());
     let show = move |tab: &str| match (kind.path, tab) {
         ("queues", "members") => view! { <QueueMembers queue=key.get_value()/> }.into_any(),
         ("agents", "login") => view! { <AgentLogin number=key.get_value() on_change/> }.into_any(),
+        ("tariffs", "rates") => view! { <RatesTab kind key resource/> }.into_any(),
         (_, "yaml") => view! { <YamlTab kind key=key.get_value() resource/> }.into_any(),
         _ => view! { <ResourceForm kind resource/> }.into_any(),
     };
@@ -87,11 +93,13 @@ fn Header(kind: ResourceKind, item: Resource, resource: Load<Resource>) -> impl 
         view! { {field_label(kind.schema, kind.key_field)}<code>{item.key_label()}</code>{copy(&item.key)} }
     });
     let credentials = (kind.path == "applications").then(|| credentials::card(Some(&item.key)));
+    let review =
+        review::kind_of(kind.path).map(|kind| view! { <ReviewNotice kind name=item.key.clone()/> });
     let actions = extra::actions(kind.path, &item);
     view! {
         <PageHeader title>{actions}{delete_button}</PageHeader>
         <p class="summary soft stack">{shown_key}{t("更新于 ", "Updated ")}{time::timestamp(&item.updated_at)}</p>
-        {file_note}{credentials}
+        {file_note}{review}{credentials}
     }
 }
 

@@ -17,6 +17,9 @@ use crate::{router, session};
 pub fn actions(path: &str, resource: &Resource) -> AnyView {
     let key = &resource.key;
     match path {
+        "accounts" if resource.document["billing"].is_object() => {
+            view! { <ButtonLink to=format!("/balances/{key}") icon="usage" label=t("余额与流水", "Balance and ledger")/>{switch_button(resource)} }.into_any()
+        }
         "accounts" | "sub-accounts" => switch_button(resource),
         "applications" => {
             let media =

@@ -9,11 +9,12 @@ use super::extra::SigningSecrets;
 use super::kinds::ResourceKind;
 use super::plan::{self, GeneratedSecrets, ReviewDialog};
 use super::yaml::NewYaml;
-use super::{Resource, WriteResult, flow};
+use super::{Resource, WriteResult, flow, tariff};
 use crate::components::{Form, Load, Mutation, PageHeader, Tabs, Unsaved, load, toast_warnings};
 use crate::forms::{self, ApiDescription, SchemaForm};
 use crate::lang::t;
 use crate::router::{self, encode_component};
+use crate::session;
 
 /// Edits an existing resource. Changes are previewed before they are saved.
 #[component]
@@ -22,8 +23,12 @@ pub fn ResourceForm(kind: ResourceKind, resource: Load<Resource>) -> impl IntoVi
         let (mutation, pending) = (Mutation::new(), RwSignal::new_local(None));
         let can_edit = kind.can_edit_resource(&current);
         let Resource { key, version, document, secrets, .. } = current;
-        let form =
-            SchemaForm::new(mutation, description, document, hidden_fields(kind, true), false);
+        let hidden = if tariff::is_too_long_for_form(&document) {
+            "name rates"
+        } else {
+            hidden_fields(kind, true)
+        };
+        let form = SchemaForm::new(mutation, description, document, hidden, false);
         let secrets = (kind.path == "applications")
             .then(|| view! { <SigningSecrets kind key=key.clone() initial=secrets/> });
         let fields = view! { <fieldset class="read-only" disabled=!can_edit>{form.view(kind.schema)}</fieldset> };
@@ -142,7 +147,8 @@ fn copy_of(kind: ResourceKind, mut document: Value) -> Value {
 /// password, which only that user sets, and what only the operator sets.
 fn hidden_fields(kind: ResourceKind, has_name: bool) -> &'static str {
     match kind.path {
-        "sub-accounts" => "sid parent",
+        "sub-accounts" if session::is_operator() => "sid parent",
+        "sub-accounts" => "sid parent billing content_review",
         "user-documents" => "email password",
         _ if !kind.shows_trunks() => "number trunks",
         _ if has_name => kind.key_field,

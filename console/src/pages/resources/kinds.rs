@@ -275,6 +275,20 @@ pub fn find_kind(path: &str) -> Option<ResourceKind> {
             ),
             list_fields: &["prefix", "trunks"],
         },
+        "tariffs" => ResourceKind {
+            path: "tariffs",
+            schema: "TariffDocument",
+            key_field: "name",
+            generates_key: false,
+            scope: SETTINGS_SCOPE,
+            plural: t("资费", "Tariffs"),
+            singular: t("资费", "Tariff"),
+            description: t(
+                "按号码前缀定价，用于向账号收费或核算线路成本。",
+                "Prices by prefix: what accounts pay you, or what trunks cost you.",
+            ),
+            list_fields: &["title"],
+        },
         _ => return None,
     };
     Some(kind)

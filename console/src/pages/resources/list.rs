@@ -12,6 +12,7 @@ use crate::components::{
 use crate::forms::{self, SchemaForm, field_label};
 use crate::lang::t;
 use crate::pages::errors::NotFound;
+use crate::pages::media::review::{self, Reviews};
 use crate::router::encode_component;
 use crate::time;
 
@@ -24,6 +25,7 @@ pub fn ResourcesPage(collection: String) -> impl IntoView {
     let data = load(move || {
         kind.collection_request::<Resources>("GET").param("limit", "50").param("cursor", &cursor())
     });
+    let reviews = review::kind_of(kind.path).map(|kind| Reviews::load(kind, ""));
     let new_link = move || {
         let to = format!("/{}/~new", kind.path);
         kind.can_create()
@@ -50,7 +52,7 @@ pub fn ResourcesPage(collection: String) -> impl IntoView {
     let list = forms::with_description(move |description| {
         let form = SchemaForm::read_only(description, Value::Null);
         view! {
-            <Listing data rows columns=move || columns(kind, form) open>
+            <Listing data rows columns=move || columns(kind, form, reviews) open>
                 <EmptyState title=t("暂无数据", "No items yet") advice><div class="stack">{new_link()}{guide_link()}</div></EmptyState>
             </Listing>
         }
@@ -59,7 +61,7 @@ pub fn ResourcesPage(collection: String) -> impl IntoView {
     view! { <PageHeader title=kind.plural subtitle=kind.description>{new_link()}</PageHeader>{list} }.into_any()
 }
 
-fn columns(kind: ResourceKind, form: SchemaForm) -> Vec<Column<Row>> {
+fn columns(kind: ResourceKind, form: SchemaForm, reviews: Option<Reviews>) -> Vec<Column<Row>> {
     let fields = kind.list_fields.iter().filter(|field| **field != "trunks" || kind.shows_trunks());
     let columns = fields.enumerate().map(|(index, field)| {
         column_with(field_label(kind.schema, field), "brief", move |(_, item): &Row| {
@@ -78,6 +80,7 @@ fn columns(kind: ResourceKind, form: SchemaForm) -> Vec<Column<Row>> {
         })
     });
     let mut columns: Vec<_> = columns.collect();
+    columns.extend(reviews.and_then(|reviews| reviews.column(|(_, item): &Row| (&item.key, None))));
     columns.push(column(t("更新时间", "Updated"), "num", |(_, item)| {
         view! { <span class="stack">{time::timestamp(&item.updated_at)}{file_badge(item)}</span> }.into_any()
     }));

@@ -9,6 +9,7 @@ mod form;
 mod kinds;
 mod list;
 mod plan;
+mod tariff;
 mod yaml;
 
 pub use detail::ResourcePage;
@@ -18,6 +19,7 @@ use kinds::ResourceKind;
 pub use list::ResourcesPage;
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
+pub use tariff::TariffsPage;
 use yunling_console_pure as pure;
 
 use super::account::users;

@@ -12,6 +12,9 @@ use crate::components::{ButtonLink, Callout, Dialog, Load, Mutation, Tone, copy,
 use crate::forms::{self, ChangeTable, SchemaForm, field_label};
 use crate::lang::t;
 
+/// Two distant edits of a large tariff give a diff that would freeze the page.
+const MAX_DIFF_LINES: usize = 5_000;
+
 #[derive(Debug, Clone, Default, PartialEq, Deserialize)]
 #[serde(default)]
 pub struct Changes {
@@ -24,6 +27,7 @@ pub struct Changes {
 #[serde(default)]
 struct Change {
     path: String,
+    from: Option<Value>,
     to: Option<Value>,
     secret: Option<String>,
 }
@@ -127,8 +131,14 @@ fn before_and_after(stored: &Resource, changes: Vec<Change>) -> (Value, Value) {
     for (name, mark) in &stored.secrets {
         before[name] = mark.clone();
     }
+    // A tariff's plan names each changed rate, as if the list were a map.
+    let mut rates = changes.iter().filter(|change| change.path.starts_with("rates.")).peekable();
+    if rates.peek().is_some() {
+        before["rates"] = json!({});
+        rates.for_each(|change| apply_change(&mut before, &change.path, change.from.clone()));
+    }
     let mut after = before.clone();
-    for Change { path, to, secret } in changes {
+    for Change { path, to, secret, .. } in changes {
         let mark = secret.filter(|effect| effect != "remove").map(|_| json!({ "set": true }));
         apply_change(&mut after, &path, to.or(mark));
     }
@@ -141,7 +151,12 @@ fn callouts(tone: Tone, lines: Vec<String>) -> AnyView {
 
 /// Renders a unified diff.
 pub fn diff_view(old: &str, new: &str) -> AnyView {
-    let lines = diff_lines(old, new).into_iter().map(|(line, text)| {
+    let lines = diff_lines(old, new);
+    if lines.len() > MAX_DIFF_LINES {
+        let text = t("文件过长，不显示逐行对比。", "The file is too long to compare line by line.");
+        return view! { <p class="soft">{text}</p> }.into_any();
+    }
+    let lines = lines.into_iter().map(|(line, text)| {
         let text = text.to_owned();
         match line {
             DiffLineKind::Unchanged => view! { <span>"  "{text}"\n"</span> }.into_any(),

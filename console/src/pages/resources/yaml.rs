@@ -110,7 +110,7 @@ fn template(kind: ResourceKind) -> (String, String) {
     let name = kind.key_field;
     match kind.path {
         "trunk-documents" => ("trunks".to_owned(), format!("trunks:\n  - {name}: \n")),
-        "routes" => ("routes".to_owned(), format!("routes:\n  - {name}: \n")),
+        list @ ("routes" | "tariffs") => (list.to_owned(), format!("{list}:\n  - {name}: \n")),
         path => {
             let (list, account) = (path.replace('-', "_"), session::account().unwrap_or_default());
             let file = format!(

@@ -23,6 +23,9 @@ const FACTS: Labels = &[
     ("by", "登录方式", "Method"),
     ("address", "IP 地址", "IP address"),
     ("issuer", "身份提供方", "Identity provider"),
+    ("amount", "金额（元）", "Amount (yuan)"),
+    ("reference", "单号", "Reference"),
+    ("text", "内容", "Content"),
     ("reason", "原因", "Reason"),
     ("why", "原因", "Reason"),
     ("error", "错误", "Error"),
@@ -60,6 +63,9 @@ const VALUES: Labels = &[
     ("xlsx", "Excel", "Excel"),
     ("jsonl", "JSON Lines", "JSON Lines"),
     ("push", "回调推送", "Callbacks"),
+    ("insufficient_funds", "余额不足", "Out of funds"),
+    ("spending_limit", "已达消费上限", "Spending limit reached"),
+    ("content_not_approved", "内容未通过审核", "Content not approved"),
     ("speech_unavailable", "语音合成不可用", "Text to speech is unavailable"),
     ("speech_not_set_up", "未配置语音合成", "Text to speech is not set up"),
     ("the user is no longer allowed to sign in", "用户已被禁止登录", "Sign-in is disabled"),
@@ -87,6 +93,7 @@ fn schema(entry: &AuditEntry) -> &'static str {
         "schedule" => "ScheduleDocument",
         "skill" => "SkillDocument",
         "pause_reason" => "PauseReasonDocument",
+        "tariff" => "TariffDocument",
         "trunk" => "TrunkDocument",
         "user" => "UserDocument",
         "campaign" => "NewCampaign",
@@ -98,6 +105,9 @@ fn facts(entry: &AuditEntry) -> Vec<(&'static str, String)> {
     let facts = FACTS.iter().map(|&(key, zh, en)| match entry.detail[key].as_str() {
         Some(who) if key == "by" && entry.action != "session.begin" => {
             (t("链接创建人", "Link created by"), labels::actor(who, None))
+        }
+        Some(_) if key == "reason" && entry.action.ends_with(".resume") => {
+            (t("此前暂停原因", "Had paused for"), fact(entry, key, &entry.detail[key]))
         }
         _ => (t(zh, en), fact(entry, key, &entry.detail[key])),
     });

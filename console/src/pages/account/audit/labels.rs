@@ -78,6 +78,11 @@ pub(super) const ACTIONS: Labels = &[
     ("account_token.rotate", "轮换账号令牌", "Rotate account token"),
     ("webhook_secret.rotate", "轮换签名密钥", "Rotate signing secret"),
     ("webhook_secret.retire", "停用旧签名密钥", "Retire old signing secret"),
+    ("balance.top_up", "充值", "Top up"),
+    ("balance.adjust", "调账", "Adjust balance"),
+    ("content.approve", "内容审核通过", "Approve content"),
+    ("content.reject", "驳回内容", "Reject content"),
+    ("content.reopen", "退回待审核", "Reopen content review"),
     ("trunk.drain", "排空线路", "Drain trunk"),
     ("trunk.resume", "恢复线路", "Resume trunk"),
     ("job.run", "执行后台任务", "Run job"),
@@ -129,6 +134,7 @@ pub(super) const OBJECTS: Labels = &[
     ("delivery/", "回调", "Callback"),
     ("endpoint/", "回调地址", "Callback URL"),
     ("trunk/", "线路", "Trunk"),
+    ("tariff/", "资费", "Tariff"),
     ("route/", "路由", "Route"),
     ("job/", "后台任务", "Job"),
     ("national_calendar", "法定节假日", "National calendar"),
@@ -137,8 +143,16 @@ pub(super) const OBJECTS: Labels = &[
 ];
 
 /// Prefixes of the actions and objects that belong to no account.
-pub(super) const PLATFORM_ONLY: [&str; 7] =
-    ["trunk", "route", "job", "national_calendar", "mobile_areas", "announcement", "user.create"];
+pub(super) const PLATFORM_ONLY: [&str; 8] = [
+    "trunk",
+    "tariff",
+    "route",
+    "job",
+    "national_calendar",
+    "mobile_areas",
+    "announcement",
+    "user.create",
+];
 
 /// Actors without a name of their own, by prefix.
 const ACTORS: Labels = &[
