@@ -260,6 +260,22 @@ ERROR_CODES = {
         "callee_at_limit",
         {"zh": ("该号码当日或本周的呼叫次数已达账号上限", "次日或下周再呼叫"), "en": ("The daily or weekly call limit for this number has been reached", "Retry the next day or week")},
     ),
+    "20010": (
+        "no_rate",
+        {"zh": ("资费中没有该被叫号码的费率", "请平台运营方添加费率"), "en": ("The account's tariff has no rate for this number", "Ask the platform operator to add a rate")},
+    ),
+    "20011": (
+        "platform_do_not_call",
+        {"zh": ("号码在平台禁呼名单中", "去掉该号码，或联系平台运营方"), "en": ("The number is on the platform's do-not-call list", "Remove the number, or contact the platform operator")},
+    ),
+    "20012": (
+        "number_at_limit",
+        {"zh": ("该号码的呼叫频次已达平台上限", "按 Retry-After 稍后重试"), "en": ("The platform's call limit for this number has been reached", "Retry after the delay in Retry-After")},
+    ),
+    "20013": (
+        "content_not_approved",
+        {"zh": ("播报内容尚未通过审核", "改用已通过审核的语音文件或模板，或等待平台运营方审核"), "en": ("The content has not been approved", "Use an approved audio file or template, or wait for the platform operator's review")},
+    ),
     "21001": (
         "account_at_limit",
         {"zh": ("账号已达并发上限", "稍后重试，或申请提高上限"), "en": ("The account's call limit has been reached", "Try again later, or request a higher limit")},
@@ -291,6 +307,14 @@ ERROR_CODES = {
     "21020": (
         "speech_at_limit",
         {"zh": ("账号的语音合成用量已达上限", "按 Retry-After 稍后重试，或申请提高上限"), "en": ("The account's text-to-speech limit has been reached", "Retry after the delay in Retry-After, or request a higher limit")},
+    ),
+    "21030": (
+        "insufficient_funds",
+        {"zh": ("账号可用余额不足", "请联系平台运营方充值"), "en": ("The account's available balance is too low", "Ask the platform operator for a top-up")},
+    ),
+    "21031": (
+        "spending_limit",
+        {"zh": ("账号已达当日或当月消费限额", "次日或次月再呼叫，或申请提高限额"), "en": ("The account's daily or monthly spending limit has been reached", "Retry the next day or month, or request a higher limit")},
     ),
     "22001": (
         "not_bridged",

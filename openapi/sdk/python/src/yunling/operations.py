@@ -1352,6 +1352,92 @@ class Operations:
             f"/api/v1/batches/{part(batch_id)}/resume",
         )
 
+    def get_balance(
+        self,
+    ) -> t.AccountBalance:
+        """Get the balance
+
+        Returns the account's funds, limits and spending. It also succeeds while billing is off.
+        Requires the `billing:read` scope.
+        """
+        return self._transport.json(
+            "GET",
+            "/api/v1/billing/balance",
+        )
+
+    def list_ledger(
+        self,
+        *,
+        kind: t.LedgerEntryKind | None = None,
+        account_sid: str | None = None,
+        reference: str | None = None,
+        since: datetime | str | None = None,
+        until: datetime | str | None = None,
+        limit: int | None = None,
+        cursor: str | None = None,
+    ) -> Pages[t.LedgerEntry, t.LedgerPage]:
+        """List ledger entries
+
+        Returns charges, top-ups and adjustments, newest first. A sub-account whose parent pays sees
+        only its own charges. Requires the `billing:read` scope.
+
+        :param kind: Only entries of this kind.
+        :param account_sid: Filter by account.
+        :param reference: A charge's call ID, or the operator's reference.
+        :param since: Only changes at or after this time (RFC 3339).
+        :param until: Only changes before this time (RFC 3339).
+        :param limit: The page size, 1 to 500.
+        :param cursor: The `nextCursor` of the previous page.
+        """
+        return self._transport.pages(
+            "entries",
+            "GET",
+            "/api/v1/billing/ledger",
+            query={"kind": kind, "accountSid": account_sid, "reference": reference, "since": since, "until": until, "limit": limit, "cursor": cursor},
+        )
+
+    def get_statement(
+        self,
+        *,
+        month: str | None = None,
+    ) -> t.MonthlyStatement:
+        """Get a monthly statement
+
+        Returns the ledger's totals by day and account. A charge belongs to the day on which its
+        conversation ended. A sub-account that spends its parent's balance sees only its own
+        charges. Requires the `billing:read` scope.
+
+        :param month: A month in the account's time zone, such as `2026-11`. Default: the current month.
+        """
+        return self._transport.json(
+            "GET",
+            "/api/v1/billing/statement",
+            query={"month": month},
+        )
+
+    def download_statement(
+        self,
+        *,
+        month: str | None = None,
+        part: int | None = None,
+        language: t.FileLanguage | None = None,
+    ) -> Answer:
+        """Download a monthly statement for Excel
+
+        A localised workbook with the month's totals, its top-ups and adjustments, and up to 200,000
+        charged legs. Requires the `billing:read` scope. Call details also require `calls:read`, and
+        those of sub-accounts `accounts:manage`.
+
+        :param month: A month in the account's time zone, such as `2026-11`. Default: the current month.
+        :param part: From 1 to the statement's `parts`. Default: 1.
+        :param language: Default: `zh`.
+        """
+        return self._transport.file(
+            "GET",
+            "/api/v1/billing/statement.xlsx",
+            query={"month": month, "part": part, "language": language},
+        )
+
     def list_callback_deliveries(
         self,
         *,
@@ -2340,6 +2426,33 @@ class Operations:
         return self._transport.json(
             "POST",
             f"/api/v1/cdrs/{part(cdr_id)}/push",
+        )
+
+    def list_content_reviews(
+        self,
+        *,
+        status: t.ReviewStatus | None = None,
+        kind: t.ReviewKind | None = None,
+        name: str | None = None,
+        limit: int | None = None,
+        cursor: str | None = None,
+    ) -> Pages[t.ReviewItem, t.ReviewItemPage]:
+        """List the review status of content
+
+        Returns the account's audio files, texts and pronunciations with the operator's decisions. The
+        list is empty unless the account is under content review. Requires the `media:read` scope.
+
+        :param status: Only items with this status.
+        :param kind: Only items of this kind.
+        :param name: Only items with exactly this name.
+        :param limit: The page size, 1 to 500.
+        :param cursor: The `nextCursor` of the previous page.
+        """
+        return self._transport.pages(
+            "items",
+            "GET",
+            "/api/v1/content-reviews",
+            query={"status": status, "kind": kind, "name": name, "limit": limit, "cursor": cursor},
         )
 
     def get_conversation(
@@ -3783,6 +3896,107 @@ class Operations:
             f"/api/v1/pause-reasons/{part(pause_reason)}/detach",
         )
 
+    def list_platform_do_not_call(
+        self,
+        *,
+        number: str | None = None,
+        limit: int | None = None,
+        cursor: str | None = None,
+    ) -> Pages[t.DoNotCall, t.DoNotCallPage]:
+        """List platform do-not-call numbers
+
+        Returns a page of the numbers that no account may call, newest first. For platform operators
+        only.
+
+        :param number: Filter by number, in any format.
+        :param limit: The page size, 1 to 500.
+        :param cursor: The `nextCursor` of the previous page.
+        """
+        return self._transport.pages(
+            "numbers",
+            "GET",
+            "/api/v1/platform-do-not-call",
+            query={"number": number, "limit": limit, "cursor": cursor},
+        )
+
+    def add_platform_do_not_call(
+        self,
+        body: t.NewDoNotCall,
+    ) -> t.AddedDoNotCall:
+        """Add a platform do-not-call number
+
+        Stops every outbound call to the number from every account, including verification codes. A
+        call in progress continues. An existing entry is unchanged. For platform operators only.
+        """
+        return self._transport.json(
+            "POST",
+            "/api/v1/platform-do-not-call",
+            json=body,
+        )
+
+    def download_platform_do_not_call_xlsx(
+        self,
+        *,
+        language: t.FileLanguage | None = None,
+    ) -> Answer:
+        """Download the platform do-not-call list as XLSX
+
+        Returns a workbook with every number, its note and when it was added. For platform operators
+        only.
+
+        :param language: The language of the file. Default: `zh`.
+        """
+        return self._transport.file(
+            "GET",
+            "/api/v1/platform-do-not-call.xlsx",
+            query={"language": language},
+        )
+
+    def preview_platform_do_not_call(
+        self,
+        body: Binary,
+    ) -> t.ListPreview:
+        """Preview a platform do-not-call file
+
+        Parses a file as an upload would, without storing it. For platform operators only.
+        """
+        return self._transport.json(
+            "POST",
+            "/api/v1/platform-do-not-call/preview",
+            data=body,
+            media_type="text/csv",
+        )
+
+    def upload_platform_do_not_call(
+        self,
+        body: Binary,
+    ) -> t.UploadedDoNotCall:
+        """Upload platform do-not-call numbers
+
+        The body is a CSV, text or .xlsx file of at most 16 MiB, as for an account's list. For
+        platform operators only.
+        """
+        return self._transport.json(
+            "POST",
+            "/api/v1/platform-do-not-call/upload",
+            data=body,
+            media_type="text/csv",
+        )
+
+    def remove_platform_do_not_call(
+        self,
+        number: str,
+    ) -> None:
+        """Remove a platform do-not-call number
+
+        Allows calls to the number again. Campaigns that already skipped it do not retry it. For
+        platform operators only.
+        """
+        return self._transport.json(
+            "DELETE",
+            f"/api/v1/platform-do-not-call/{part(number)}",
+        )
+
     def get_policy(
         self,
     ) -> t.Policy:
@@ -4034,6 +4248,29 @@ class Operations:
         return self._transport.json(
             "POST",
             f"/api/v1/queues/{part(queue)}/detach",
+        )
+
+    def list_rates(
+        self,
+        *,
+        prefix: str | None = None,
+        limit: int | None = None,
+        cursor: str | None = None,
+    ) -> Pages[t.TariffRate, t.RatePage]:
+        """List the account's rates
+
+        Returns the current and future rates by which the account is charged, or none if its billing
+        is off. Requires the `billing:read` scope.
+
+        :param prefix: Filter by a number or its first digits. Shorter prefixes that cover it are included.
+        :param limit: The page size, 1 to 500.
+        :param cursor: The `nextCursor` of the previous page.
+        """
+        return self._transport.pages(
+            "rates",
+            "GET",
+            "/api/v1/rates",
+            query={"prefix": prefix, "limit": limit, "cursor": cursor},
         )
 
     def list_recordings(
@@ -4365,6 +4602,68 @@ class Operations:
             "GET",
             "/api/v1/requests",
             query={"path": path, "method": method, "status": status, "code": code, "requestId": request_id, "since": since, "until": until, "limit": limit, "cursor": cursor},
+        )
+
+    def list_review_queue(
+        self,
+        *,
+        account_sid: str | None = None,
+        status: t.ReviewStatus | None = None,
+        kind: t.ReviewKind | None = None,
+        limit: int | None = None,
+        cursor: str | None = None,
+    ) -> Pages[t.ReviewItem, t.ReviewItemPage]:
+        """List the review queue
+
+        Returns the items of every account under content review. For platform operators only.
+
+        :param account_sid: Only this account's items, even if it is not under review yet.
+        :param status: Only items with this status.
+        :param kind: Only items of this kind.
+        :param limit: The page size, 1 to 500.
+        :param cursor: The `nextCursor` of the previous page.
+        """
+        return self._transport.pages(
+            "items",
+            "GET",
+            "/api/v1/review-queue",
+            query={"accountSid": account_sid, "status": status, "kind": kind, "limit": limit, "cursor": cursor},
+        )
+
+    def decide_review_item(
+        self,
+        account_sid: str,
+        hash: str,
+        body: t.ReviewDecision,
+    ) -> t.ReviewItem:
+        """Decide on a review item
+
+        Approves or rejects the content with this hash; `pending` withdraws a decision. Fails with
+        `not_found` if the content has changed since it was listed. For platform operators only.
+        """
+        return self._transport.json(
+            "PATCH",
+            f"/api/v1/review-queue/{part(account_sid)}/{part(hash)}",
+            json=body,
+        )
+
+    def play_review_item(
+        self,
+        account_sid: str,
+        hash: str,
+        *,
+        sample: str | None = None,
+    ) -> Answer:
+        """Play a review item
+
+        Returns a WAV file of the item as callees hear it. For platform operators only.
+
+        :param sample: The value to speak for each variable.
+        """
+        return self._transport.file(
+            "GET",
+            f"/api/v1/review-queue/{part(account_sid)}/{part(hash)}/audio.wav",
+            query={"sample": sample},
         )
 
     def list_routes(
@@ -4878,6 +5177,275 @@ class Operations:
             "GET",
             "/api/v1/system/audit",
             query={"accountSid": account_sid, "who": who, "action": action, "object": object, "since": since, "until": until, "limit": limit, "cursor": cursor, "objectName": object_name},
+        )
+
+    def list_balances(
+        self,
+    ) -> Pages[t.AccountBalance, t.BalanceList]:
+        """List all balances
+
+        Returns every account, including deleted ones that have funds or a debt. For platform
+        operators only.
+        """
+        return self._transport.pages(
+            "balances",
+            "GET",
+            "/api/v1/system/balances",
+        )
+
+    def adjust_balance(
+        self,
+        sid: str,
+        body: t.NewLedgerEntry,
+    ) -> t.LedgerEntry:
+        """Adjust a balance
+
+        Adds or deducts an amount, such as a refund or a correction. It may exceed the credit limit,
+        and does not count towards spending limits. For platform operators only.
+        """
+        return self._transport.json(
+            "POST",
+            f"/api/v1/system/balances/{part(sid)}/adjustments",
+            json=body,
+        )
+
+    def top_up_balance(
+        self,
+        sid: str,
+        body: t.NewLedgerEntry,
+    ) -> t.LedgerEntry:
+        """Top up a balance
+
+        Records a payment. Batches and campaigns that were paused for lack of funds resume. For
+        platform operators only.
+        """
+        return self._transport.json(
+            "POST",
+            f"/api/v1/system/balances/{part(sid)}/top-ups",
+            json=body,
+        )
+
+    def get_revenue(
+        self,
+        *,
+        first_day: str | None = None,
+        last_day: str | None = None,
+    ) -> t.RevenueReport:
+        """Get revenue, cost and margin
+
+        Returns the totals by account and by trunk for up to 366 days. They outlast call records and
+        deleted accounts. Requires a platform operator.
+
+        :param first_day: A date, such as `2026-11-01`. Default: the first day of `lastDay`'s month.
+        :param last_day: The last date to include. Default: today.
+        """
+        return self._transport.json(
+            "GET",
+            "/api/v1/system/revenue",
+            query={"firstDay": first_day, "lastDay": last_day},
+        )
+
+    def download_revenue(
+        self,
+        *,
+        first_day: str | None = None,
+        last_day: str | None = None,
+        language: t.FileLanguage | None = None,
+    ) -> Answer:
+        """Download revenue for Excel
+
+        A localised workbook, with the report's limits. Requires a platform operator.
+
+        :param first_day: A date, such as `2026-11-01`. Default: the first day of `lastDay`'s month.
+        :param last_day: The last date to include. Default: today.
+        :param language: Default: `zh`.
+        """
+        return self._transport.file(
+            "GET",
+            "/api/v1/system/revenue.xlsx",
+            query={"firstDay": first_day, "lastDay": last_day, "language": language},
+        )
+
+    def list_tariff_summaries(
+        self,
+    ) -> Pages[t.TariffSummary, t.TariffSummaries]:
+        """List tariff summaries
+
+        Returns every tariff's size and use, without its rates. For platform operators only.
+        """
+        return self._transport.pages(
+            "tariffs",
+            "GET",
+            "/api/v1/tariff-summaries",
+        )
+
+    def download_tariff_template(
+        self,
+        *,
+        language: t.FileLanguage | None = None,
+    ) -> Answer:
+        """Download the rate import template
+
+        Returns an empty workbook for `importTariffRates`. For platform operators only.
+
+        :param language: The file's language. Default: `zh`.
+        """
+        return self._transport.file(
+            "GET",
+            "/api/v1/tariff-template.xlsx",
+            query={"language": language},
+        )
+
+    def list_tariffs(
+        self,
+        *,
+        limit: int | None = None,
+        cursor: str | None = None,
+    ) -> Pages[t.TariffResource, t.TariffResources]:
+        """List tariffs
+
+        A tariff is a list of rates by number prefix: an account's prices, or a trunk's costs. For platform operators only.
+
+        :param limit: The page size, 1 to 500.
+        :param cursor: The `nextCursor` of the previous page.
+        """
+        return self._transport.pages(
+            "resources",
+            "GET",
+            "/api/v1/tariffs",
+            query={"limit": limit, "cursor": cursor},
+        )
+
+    def delete_tariff(
+        self,
+        tariff: str,
+        *,
+        if_match: int | str | None = None,
+    ) -> None:
+        """Delete a tariff
+
+        Deletes the resource and its child resources. Fails with `resource_in_use` if other resources refer to it. Fails with `conflict` if a `yunling apply` file set manages it; detach it first.
+
+        :param if_match: The expected `ETag`, or `*`. A mismatch fails with `conflict`.
+        """
+        return self._transport.json(
+            "DELETE",
+            f"/api/v1/tariffs/{part(tariff)}",
+            headers={"If-Match": if_match},
+        )
+
+    def get_tariff(
+        self,
+        tariff: str,
+    ) -> t.TariffResource:
+        """Get a tariff
+
+        A tariff is a list of rates by number prefix: an account's prices, or a trunk's costs. For platform operators only.
+        """
+        return self._transport.json(
+            "GET",
+            f"/api/v1/tariffs/{part(tariff)}",
+        )
+
+    def put_tariff(
+        self,
+        tariff: str,
+        body: t.TariffDocument,
+        *,
+        plan: bool | None = None,
+        if_match: int | str | None = None,
+        if_none_match: Literal["*"] | None = None,
+    ) -> t.TariffWritten | t.ResourceChanges:
+        """Create or update a tariff
+
+        Creates or replaces the named document. Repeating the request has no effect. The resource keeps its manager: the next `yunling apply` of its file performs a three-way merge, keeps changes made here and reports fields changed on both sides as conflicts. Secrets that are omitted, or sent back as returned, are unchanged. With `application/yaml`, send a `yunling apply` file that contains only this resource. Use `plan=true` to preview the changes without applying them.
+
+        :param plan: Returns the planned changes without applying them.
+        :param if_match: The expected `ETag`, or `*`. A mismatch fails with `conflict`.
+        :param if_none_match: Send `*` to create only. An existing name fails with `already_exists`.
+        """
+        return self._transport.json(
+            "PUT",
+            f"/api/v1/tariffs/{part(tariff)}",
+            json=body,
+            query={"plan": plan},
+            headers={"If-Match": if_match, "If-None-Match": if_none_match},
+        )
+
+    def detach_tariff(
+        self,
+        tariff: str,
+    ) -> t.TariffResource:
+        """Detach a tariff from its file set
+
+        The console then manages the resource, and the file set's `--prune` ignores it. Applying a file that still contains the resource attaches it again.
+        """
+        return self._transport.json(
+            "POST",
+            f"/api/v1/tariffs/{part(tariff)}/detach",
+        )
+
+    def import_tariff_rates(
+        self,
+        tariff: str,
+        body: Binary,
+        *,
+        mode: t.TariffImportMode | None = None,
+    ) -> t.TariffImportReport:
+        """Import rates
+
+        Reads up to 10,000 rates from a CSV or .xlsx file with the template's columns, and creates the
+        tariff if it does not exist. Nothing is imported if any row is invalid. Importing the file
+        again changes nothing. For platform operators only.
+
+        :param mode: `replace` removes the rates that the file does not have. Default: `merge`.
+        """
+        return self._transport.json(
+            "POST",
+            f"/api/v1/tariffs/{part(tariff)}/import",
+            data=body,
+            media_type="text/csv",
+            query={"mode": mode},
+        )
+
+    def preview_tariff_import(
+        self,
+        tariff: str,
+        body: Binary,
+        *,
+        mode: t.TariffImportMode | None = None,
+    ) -> t.TariffImportReport:
+        """Preview a rate import
+
+        Returns what `importTariffRates` would do, and the invalid rows, without storing anything.
+        For platform operators only.
+
+        :param mode: `replace` removes the rates that the file does not have. Default: `merge`.
+        """
+        return self._transport.json(
+            "POST",
+            f"/api/v1/tariffs/{part(tariff)}/import/preview",
+            data=body,
+            media_type="text/csv",
+            query={"mode": mode},
+        )
+
+    def download_tariff(
+        self,
+        tariff: str,
+        *,
+        language: t.FileLanguage | None = None,
+    ) -> Answer:
+        """Download a tariff
+
+        Returns the rates as a workbook for `importTariffRates`. For platform operators only.
+
+        :param language: The file's language. Default: `zh`.
+        """
+        return self._transport.file(
+            "GET",
+            f"/api/v1/tariffs/{part(tariff)}/rates.xlsx",
+            query={"language": language},
         )
 
     def rotate_account_token(

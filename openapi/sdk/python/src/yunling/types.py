@@ -37,10 +37,43 @@ class AcceptedQueueCall(TypedDict):
     """The ID of the queue call, and of its conversation once it is dialled."""
 
 
+class AccountBalance(TypedDict):
+    """An account's funds, in yuan. A sub-account whose parent pays has no amounts."""
+    accountName: str
+    accountSid: str
+    amount: NotRequired[str]
+    """The sum of the ledger. Negative for a debt."""
+    available: NotRequired[str]
+    """What new calls can spend, given the credit limit, reservations and spending limits."""
+    creditLimit: NotRequired[str]
+    """How far the balance may fall below zero."""
+    dailyLimit: NotRequired[str]
+    enabled: bool
+    """Whether the account's calls are charged."""
+    low: bool
+    """Whether the balance plus the credit limit is at or below that threshold."""
+    lowBalance: NotRequired[str]
+    """The threshold of the low-balance alert."""
+    monthlyLimit: NotRequired[str]
+    payerSid: NotRequired[str]
+    """The account that pays: this one or its parent."""
+    reserved: NotRequired[str]
+    """Set aside for live calls."""
+    spentThisMonth: NotRequired[str]
+    spentToday: NotRequired[str]
+    status: BalanceStatus
+    tariff: NotRequired[str]
+    """The name of the selling tariff."""
+
+
 class AccountDocument(TypedDict):
     """A tenant. Only `sid` is required. A token is generated if none is given."""
+    billing: NotRequired[BillingDocument]
+    """Turns billing on. Without it, a sub-account spends its parent's balance. Only the operator can change it."""
     cdr_keep_days: NotRequired[int]
     """Retention of call records and conversation data, in days. Default: unlimited. Recordings have their own retention period."""
+    content_review: NotRequired[bool]
+    """Whether the operator must approve content before it is played, in this account and its sub-accounts. Only the operator can change it. Default: false."""
     limits: NotRequired[LimitsDocument]
     """The account's limits. Default: no account-level limits."""
     name: NotRequired[str]
@@ -566,6 +599,8 @@ class ApplicationDocument(TypedDict):
     """Receives agents' status and call events. Default: none are sent."""
     answerime: NotRequired[bool]
     """Whether result callbacks also include `answerime`, the published sample's misspelling. Default: false."""
+    balance_url: NotRequired[str]
+    """Receives the account's low-balance alerts. Default: none are sent."""
     cdr_batch_s: NotRequired[int]
     """Collects the CDRs for `cdr_url` for this many seconds, and sends up to 500 in one `cdr.batch` callback. Default: each is sent at once."""
     cdr_url: NotRequired[str]
@@ -711,6 +746,11 @@ class AuditPage(TypedDict):
     """The cursor for the next page. Absent on the last page."""
 
 
+class BalanceList(TypedDict):
+    """Every account's balance."""
+    balances: list[AccountBalance]
+
+
 class Batch(TypedDict):
     """A batch voice notification."""
     announcements: NotRequired[list[AnnouncementCount]]
@@ -728,8 +768,9 @@ class Batch(TypedDict):
     finishedAt: NotRequired[str]
     """When the last number got its result."""
     pauseReason: NotRequired[str]
-    """Set while the platform has paused the batch: `speech_unavailable` or `speech_not_set_up`.
-    Resume it once the cause is fixed.
+    """Set while the platform has paused the batch. After `speech_unavailable` or `speech_not_set_up`,
+    resume it once the cause is fixed. After `insufficient_funds`, `spending_limit` or
+    `content_not_approved`, it resumes automatically.
     """
     ratePerS: float
     """Results per second over the last minute."""
@@ -816,6 +857,20 @@ class Bilingual(TypedDict):
     zh: str
 
 
+class BillingDocument(TypedDict):
+    """How an account pays for its calls. Amounts are in yuan."""
+    credit_limit: NotRequired[Union[str, float]]
+    """How far the balance may fall below zero. Default: 0, which means prepaid."""
+    daily_limit: NotRequired[Union[str, float]]
+    """The most that may be spent per day, in the account's time zone. Default: no limit."""
+    low_balance: NotRequired[Union[str, float]]
+    """The threshold of the low-balance callback and email."""
+    monthly_limit: NotRequired[Union[str, float]]
+    """The most that may be spent per calendar month. Default: no limit."""
+    tariff: str
+    """The tariff by which calls are charged."""
+
+
 class BrowserToken(TypedDict):
     """A new token."""
     expiresAt: str
@@ -895,6 +950,7 @@ Call = TypedDict(
         "callId": 'str',
         # `completed`, `no-answer`, `time-out` or `failed`.
         "cause": 'NotRequired[str]',
+        "charge": 'NotRequired[CallCharge]',
         "conversationId": 'str',
         # Talk time in seconds, from answer to hang-up.
         "durationS": 'NotRequired[int]',
@@ -970,6 +1026,19 @@ class CallBackDocument(TypedDict):
     """The offer message. It should name the key."""
 
 
+class CallCharge(TypedDict):
+    """A billed leg's charge and the rate applied, once its conversation has ended. Amounts are in yuan."""
+    amount: str
+    """Zero if the leg was not answered."""
+    billedS: int
+    """Talk time in seconds, rounded up to the first block and whole increments."""
+    connectionFee: str
+    firstBlockS: int
+    incrementS: int
+    price: str
+    """The price per minute, in yuan."""
+
+
 class CallCounts(TypedDict):
     """Calls by outcome."""
     all: int
@@ -1015,11 +1084,15 @@ CallDetailLeg = TypedDict(
         # The carrier's announcement, if the call was not answered and one was recognised.
         "announcement": 'NotRequired[str]',
         "answerTime": 'str',
+        # Talk time in seconds, rounded up to the first block and whole increments.
+        "billedDuration": 'NotRequired[str]',
         # The leg's position, from `0`. In click-to-call, `0` is the caller and `1` the callee.
         "callSeq": 'str',
         "callSid": 'str',
         # `completed`, `no-answer`, `time-out` or `failed`.
         "cause": 'str',
+        # The charge, in yuan. This and the following fields are left out if the leg is not billed.
+        "charge": 'NotRequired[str]',
         # The disposition that this leg's agent chose. Left out if there is none.
         "disposition": 'NotRequired[str]',
         # Talk time in seconds, from answer to hang-up.
@@ -1037,6 +1110,14 @@ CallDetailLeg = TypedDict(
         # The queue that the call came through. Notifications, verification codes and click-to-call have
         # none.
         "queue": 'str',
+        # The connection fee, in yuan.
+        "rateConnectionFee": 'NotRequired[str]',
+        # The first block, in seconds.
+        "rateFirstBlock": 'NotRequired[str]',
+        # The increment, in seconds.
+        "rateIncrement": 'NotRequired[str]',
+        # The price per minute, in yuan.
+        "ratePrice": 'NotRequired[str]',
         "ringTime": 'str',
         # The final SIP status.
         "sipCode": 'str',
@@ -1082,6 +1163,8 @@ class CallDetailRecord(TypedDict):
     summary: NotRequired[CallSummary]
     """Only in a search with `summary=true`."""
     survey: NotRequired[CallSurvey]
+    totalCharge: NotRequired[str]
+    """The sum of the legs' charges, in yuan. Left out if no leg is billed."""
     userData: str
 
 
@@ -1462,6 +1545,22 @@ class CampaignCounts(TypedDict):
     """Waiting for their calling time."""
 
 
+class CampaignEstimate(TypedDict):
+    """What the pending numbers cost if each answers once. For a recurring campaign, it covers one run."""
+    amount: str
+    """In yuan, without calls to agents and transfer targets."""
+    assumedDurationS: int
+    """The assumed talk time of each call, in seconds."""
+    isCovered: bool
+    """Whether the available funds and the spending limits allow every call."""
+    limitedBy: NotRequired[str]
+    """What would pause the campaign: `funds`, `daily_spend` or `monthly_spend`."""
+    numbers: int
+    """The count of numbers in the amount."""
+    unrated: int
+    """The count of numbers without a rate, which will not be called."""
+
+
 class CampaignNumber(TypedDict):
     """One number of a campaign."""
     announcement: NotRequired[CarrierAnnouncement]
@@ -1506,6 +1605,7 @@ class CampaignPlan(TypedDict):
     """A campaign dry run, which assumes free channels and no answered calls."""
     at: str
     """The evaluated time: now, or a recurring campaign's next run."""
+    estimate: NotRequired[CampaignEstimate]
     later: list[PlannedHour]
     """Numbers that would be called later, by hour."""
     never: dict[str, int]
@@ -1579,8 +1679,9 @@ class CampaignSummary(TypedDict):
     nextRunAt: NotRequired[str]
     """For a recurring campaign, the start of the next run."""
     pauseReason: NotRequired[str]
-    """Set while the platform has paused the campaign: `speech_unavailable` or `speech_not_set_up`.
-    Resume it once the cause is fixed.
+    """Set while the platform has paused the campaign. After `speech_unavailable` or `speech_not_set_up`,
+    resume it once the cause is fixed. After `insufficient_funds`, `spending_limit` or
+    `content_not_approved`, it resumes automatically.
     """
     rejected: int
     """The number of rejected rows."""
@@ -2698,6 +2799,33 @@ class JobSchedulePage(TypedDict):
     """Sorted by next run time."""
 
 
+class LedgerEntry(TypedDict):
+    """One change to a balance, in yuan."""
+    accountSid: str
+    """The account of a charged call, or else the payer."""
+    amount: str
+    """Negative for a charge or a deduction."""
+    at: str
+    balance: NotRequired[str]
+    """The balance after this entry. Absent for a sub-account whose parent pays."""
+    id: str
+    """Unique within the ledger."""
+    kind: LedgerEntryKind
+    note: NotRequired[str]
+    reference: str
+    """A charge's call ID, or the operator's reference."""
+    who: NotRequired[str]
+    """Who posted a top-up or adjustment. Shown only to operators."""
+
+
+class LedgerPage(TypedDict):
+    """A page of ledger entries."""
+    entries: list[LedgerEntry]
+    """Newest first."""
+    nextCursor: NotRequired[str]
+    """The cursor for the next page. Absent on the last page."""
+
+
 class LimitsDocument(TypedDict):
     """An account's limits. An omitted field sets no account-level limit."""
     calls_per_callee_a_day: NotRequired[int]
@@ -3160,6 +3288,31 @@ class MobileAreaPage(TypedDict):
     updatedAt: NotRequired[str]
 
 
+class MonthlyStatement(TypedDict):
+    """An account's charges and payments in one calendar month."""
+    accounts: list[StatementAccount]
+    """The account and its sub-accounts, if they had charges."""
+    adjustments: str
+    charges: str
+    closingBalance: NotRequired[str]
+    """Absent if the account has no balance of its own."""
+    days: list[StatementDay]
+    """Every day of the month, oldest first."""
+    legs: int
+    """The number of charged legs."""
+    month: str
+    """The month, such as `2026-11`."""
+    openingBalance: NotRequired[str]
+    """Absent if the account has no balance of its own."""
+    paidByParent: str
+    """The part of `charges` that came from the parent account's balance."""
+    parts: int
+    """The number of workbooks needed to list every charged leg."""
+    topUps: str
+    zone: str
+    """The account's time zone, which defines the days."""
+
+
 class MonthlyUsage(TypedDict):
     """An account's usage in one calendar month."""
     applications: list[ApplicationUsage]
@@ -3188,8 +3341,12 @@ class NationalCalendar(TypedDict):
 
 class NewAccount(TypedDict):
     """The resource to create. The server generates its `sid`."""
+    billing: NotRequired[BillingDocument]
+    """Turns billing on. Without it, a sub-account spends its parent's balance. Only the operator can change it."""
     cdr_keep_days: NotRequired[int]
     """Retention of call records and conversation data, in days. Default: unlimited. Recordings have their own retention period."""
+    content_review: NotRequired[bool]
+    """Whether the operator must approve content before it is played, in this account and its sub-accounts. Only the operator can change it. Default: false."""
     limits: NotRequired[LimitsDocument]
     """The account's limits. Default: no account-level limits."""
     name: NotRequired[str]
@@ -3231,6 +3388,8 @@ class NewApplication(TypedDict):
     """Receives agents' status and call events. Default: none are sent."""
     answerime: NotRequired[bool]
     """Whether result callbacks also include `answerime`, the published sample's misspelling. Default: false."""
+    balance_url: NotRequired[str]
+    """Receives the account's low-balance alerts. Default: none are sent."""
     cdr_batch_s: NotRequired[int]
     """Collects the CDRs for `cdr_url` for this many seconds, and sends up to 500 in one `cdr.batch` callback. Default: each is sent at once."""
     cdr_url: NotRequired[str]
@@ -3413,6 +3572,18 @@ class NewInvitation(TypedDict):
     """A display name."""
     role: Role
     """The user's role. It cannot exceed your own permissions."""
+
+
+class NewLedgerEntry(TypedDict):
+    """A top-up or adjustment."""
+    amount: str
+    """In yuan. Only an adjustment may be negative."""
+    note: NotRequired[str]
+    """Up to 200 characters. The tenant can read it."""
+    reference: str
+    """Your ID for the entry, such as a payment number, of up to 64 characters. A repeat with the
+    same amount returns the first entry; one with another amount fails with `conflict`.
+    """
 
 
 class NewListedCaller(TypedDict):
@@ -4063,6 +4234,31 @@ class QueueWritten(TypedDict):
     """Callback URLs that this server blocks. They do not prevent saving."""
 
 
+class RateDocument(TypedDict):
+    """The price of calls to one prefix."""
+    connection_fee: NotRequired[Union[str, float]]
+    """Yuan per answered call. Default: 0."""
+    direction: NotRequired[Literal["outbound", "inbound"]]
+    """The direction of the calls. Default: outbound."""
+    effective_from: NotRequired[str]
+    """The rate applies from the start of this day in the node's time zone. Default: always."""
+    first_block_s: NotRequired[int]
+    """The least time that is billed, in seconds. Default: 60."""
+    increment_s: NotRequired[int]
+    """Further time is rounded up to this many seconds. Default: 60."""
+    prefix: str
+    """A prefix of the called number, such as `139`, `010` or `+852`, or `*` for every number."""
+    price: Union[str, float]
+    """Yuan per minute, from 0 to 1000, with up to 6 decimals."""
+
+
+class RatePage(TypedDict):
+    """A page of rates."""
+    nextCursor: NotRequired[str]
+    """The cursor for the next page. Absent on the last page."""
+    rates: list[TariffRate]
+
+
 class RateStepDocument(TypedDict):
     """Stores the customer's satisfaction score."""
     label: NotRequired[str]
@@ -4165,6 +4361,87 @@ class RestDocument(TypedDict):
     """The number of calls required before the rate is evaluated."""
     rest_min: int
     """The suspension time in minutes, after which the rate is evaluated again."""
+
+
+class RevenueReport(TypedDict):
+    """Revenue, cost and margin in a range of days. Rows are sorted by revenue, highest first."""
+    accounts: list[RevenueRow]
+    firstDay: str
+    lastDay: str
+    total: RevenueTotals
+    trunks: list[RevenueRow]
+    zone: str
+    """The platform's time zone, which defines the days."""
+
+
+class RevenueRow(TypedDict):
+    """The revenue of one account or trunk."""
+    id: str
+    """The AccountSid, or the trunk's name."""
+    name: NotRequired[str]
+    """The display name. Absent if it was deleted."""
+    parent: NotRequired[str]
+    """A sub-account's parent, whose row does not include this one."""
+    totals: RevenueTotals
+
+
+class RevenueTotals(TypedDict):
+    """Totals of the answered legs that have a charge or a cost."""
+    cost: str
+    legs: int
+    margin: str
+    """Revenue less cost. It is only an upper bound unless `uncostedLegs` is 0."""
+    marginRate: NotRequired[float]
+    """The margin as a fraction of the revenue, among the legs with a cost rate. Absent if they
+    have no revenue.
+    """
+    revenue: str
+    talkS: int
+    """Total talk time of these calls, in seconds."""
+    uncostedLegs: int
+    """The legs for which the trunk had no cost rate."""
+    uncostedRevenue: str
+    """The revenue of the legs without a cost rate."""
+
+
+class ReviewDecision(TypedDict):
+    """A decision on a review item."""
+    reason: NotRequired[str]
+    """Shown to the tenant. At most 200 characters, and required for a rejection."""
+    status: ReviewStatus
+
+
+class ReviewItem(TypedDict):
+    """An audio file, text or pronunciation, and the decision on it."""
+    accountName: str
+    accountSid: str
+    appid: NotRequired[str]
+    """The application whose library has the audio file."""
+    decidedAt: NotRequired[str]
+    decidedBy: NotRequired[str]
+    hash: str
+    """Identifies the content. An account's items with the same hash share one decision."""
+    kind: ReviewKind
+    lang: NotRequired[str]
+    name: str
+    """The name of the file, template, flow or queue, or the text that a pronunciation replaces."""
+    reason: NotRequired[str]
+    status: ReviewStatus
+    text: NotRequired[str]
+    """The text with its placeholders, or what a pronunciation says."""
+    variables: list[str]
+    """The names of the text's variables."""
+
+
+class ReviewItemPage(TypedDict):
+    """A page of review items, ordered by account, kind and name."""
+    items: list[ReviewItem]
+    nextCursor: NotRequired[str]
+    """The cursor for the next page. Absent on the last page."""
+    pending: int
+    """The number of pending items in those accounts."""
+    required: bool
+    """Whether content review is on for any account that the list covers."""
 
 
 class RotatedSecret(TypedDict):
@@ -4434,6 +4711,27 @@ class SpokenWords(TypedDict):
     """What the text-to-speech provider receives."""
 
 
+class StatementAccount(TypedDict):
+    """The charges of one account."""
+    account: str
+    charges: str
+    legs: int
+    """The number of charged legs."""
+    name: NotRequired[str]
+    """The display name. Absent if it was deleted."""
+
+
+class StatementDay(TypedDict):
+    """The ledger's totals on one day."""
+    adjustments: str
+    charges: str
+    date: str
+    """The date, such as `2026-11-24`."""
+    legs: int
+    """The number of charged legs."""
+    topUps: str
+
+
 class StepDocument(TypedDict):
     """A step. Set exactly one field besides `title`."""
     ask: NotRequired[AskStepDocument]
@@ -4532,6 +4830,105 @@ class SystemStatus(TypedDict):
     """This node's software version."""
 
 
+class TariffDocument(TypedDict):
+    """A price list. Accounts are charged by one, and trunks can have one for their costs."""
+    name: str
+    """The name that accounts and trunks refer to."""
+    rates: NotRequired[list[RateDocument]]
+    """Up to 10,000 rates. A call gets the latest effective rate of the longest matching prefix."""
+    title: NotRequired[str]
+    """A display name."""
+
+
+class TariffImportReport(TypedDict):
+    """The result or preview of a rate import."""
+    added: int
+    changed: int
+    duplicates: int
+    """Rates that the file repeats."""
+    hiddenRows: NotRequired[int]
+    """The count of hidden or filtered rows that were skipped."""
+    ignoredColumns: list[str]
+    """The headers of columns that are not read."""
+    isNew: bool
+    """Whether the import creates the tariff."""
+    rates: list[TariffRate]
+    """The file's first 20 rates, as they are after the import."""
+    reasons: list[RejectedLine]
+    """The first 100 rejected rows."""
+    rejected: int
+    """Rejected rows."""
+    removed: int
+    skipped: NotRequired[list[RejectedLine]]
+    """Rows left out on purpose, which do not count as rejected: hidden rows, repeats of a number
+    with different values, and titles with a number. At most 1,000 of each kind.
+    """
+    unchanged: int
+    warnings: NotRequired[list[str]]
+    """What to check in the file, such as a second phone column or a sheet that was not read."""
+
+
+class TariffRate(TypedDict):
+    """The price of calls to one prefix."""
+    connectionFee: str
+    """Yuan per answered call."""
+    direction: RateDirection
+    effectiveFrom: NotRequired[str]
+    """The rate's first day, in the platform's time zone."""
+    firstBlockS: int
+    """The least time that is billed, in seconds."""
+    incrementS: int
+    """Further time is rounded up to this many seconds."""
+    prefix: str
+    """A prefix of the called number, or `*` for every number."""
+    price: str
+    """Yuan per minute."""
+
+
+class TariffResource(TypedDict):
+    document: TariffDocument
+    key: str
+    """The resource's key in the collection."""
+    owner: str
+    """The resource's manager: `console`, or `file:` followed by the `yunling apply` set name."""
+    secrets: dict[str, dict[str, Any]]
+    """The resource's secrets by field name. Equal fingerprints mean equal secrets."""
+    updatedAt: str
+    version: int
+    """Increases by one with each change. Also sent as the `ETag`."""
+
+
+class TariffResources(TypedDict):
+    nextCursor: NotRequired[str]
+    """The cursor for the next page. Absent on the last page."""
+    resources: list[TariffResource]
+
+
+class TariffSummaries(TypedDict):
+    """All tariffs, sorted by name."""
+    tariffs: list[TariffSummary]
+
+
+class TariffSummary(TypedDict):
+    """A tariff without its rates."""
+    accounts: int
+    """The number of accounts and sub-accounts that are charged by it."""
+    name: str
+    rates: int
+    """The number of rates."""
+    title: NotRequired[str]
+    trunks: int
+    """The number of trunks that have it as their cost tariff."""
+
+
+class TariffWritten(TypedDict):
+    minted: NotRequired[list[dict[str, Any]]]
+    """Generated secrets. They are returned only once."""
+    resource: TariffResource
+    warnings: NotRequired[list[str]]
+    """Callback URLs that this server blocks. They do not prevent saving."""
+
+
 class TestEventRequest(TypedDict):
     """The test event to send."""
     target: TestEventTarget
@@ -4584,6 +4981,8 @@ TimelineHead = TypedDict(
         "summary": 'NotRequired[CallSummary]',
         # The called number. For click-to-call, the callee.
         "to": 'str',
+        # The sum of the legs' charges, in yuan. Left out if no leg is billed.
+        "totalCharge": 'NotRequired[str]',
         # The request's user data.
         "userData": 'NotRequired[str]',
     },
@@ -4598,6 +4997,7 @@ class TimelineLeg(TypedDict):
     """The carrier's announcement, if the call was not answered and one was recognised."""
     answeredAt: NotRequired[str]
     callId: str
+    charge: NotRequired[CallCharge]
     endedAt: NotRequired[str]
     isPoorQuality: NotRequired[bool]
     """Whether `mos` is low enough for the CDR filter `quality=poor`."""
@@ -4708,6 +5108,8 @@ class TrunkDocument(TypedDict):
     """The form of the caller ID, with the values of `number_format`. Default: `e164` if `number_format` is, otherwise `national`."""
     codecs: NotRequired[list[Literal["pcma", "pcmu"]]]
     """Codecs to offer, in order of preference. Default: pcma, pcmu."""
+    cost_tariff: NotRequired[str]
+    """The tariff by which the carrier charges. Accounts never see it. Default: no costs are recorded."""
     domain: NotRequired[str]
     """The SIP domain in the Request-URI, To and the registration, as IMS lines need it. It is never resolved: messages go to `uri`."""
     enabled: NotRequired[bool]
@@ -5058,6 +5460,23 @@ class AgentEventCallback(TypedDict):
     """The new status, for status events."""
 
 
+class BalanceLowCallback(TypedDict):
+    accountSid: str
+    """The account."""
+    appSid: str
+    """The application."""
+    at: str
+    """When the balance became low, RFC 3339."""
+    balance: str
+    """The sum of the ledger. Negative for a debt."""
+    creditLimit: str
+    """How far the balance may fall below zero."""
+    lowBalance: str
+    """The threshold of the low-balance alert."""
+    type: str
+    """`balance.low`"""
+
+
 class CallNotedCallback(TypedDict):
     accountSid: str
     """The account."""
@@ -5339,6 +5758,12 @@ VoicemailReceivedCallback = TypedDict(
 AgentImportAction = Literal["create", "update", "unchanged"]
 
 
+# `off`: calls are free. `parent`: the parent account pays. `exhausted`, `daily_limit` and
+# `monthly_limit`: too little is left for the cheapest outbound call. `deleted`: the account no
+# longer exists.
+BalanceStatus = Literal["off", "parent", "ok", "low", "exhausted", "daily_limit", "monthly_limit", "deleted"]
+
+
 # A public holiday or a make-up workday.
 CalendarDayKind = Literal["holiday", "workday"]
 
@@ -5446,6 +5871,10 @@ InboundOutcome = Literal["answered", "self_service", "ivr_abandoned", "queue_aba
 Lang = Literal["zh", "en"]
 
 
+# The kind of a ledger entry.
+LedgerEntryKind = Literal["charge", "top_up", "adjustment"]
+
+
 # The purpose of a link.
 LinkPurpose = Literal["invitation", "password_reset"]
 
@@ -5472,12 +5901,24 @@ class NewConversationClick2Call(Click2Call):
 PolicySource = Literal["account", "node", "nobody"]
 
 
+# The direction of a call over a trunk.
+RateDirection = Literal["outbound", "inbound"]
+
+
 # The length of a report's intervals, in the account's zone.
 ReportInterval = Literal["half_hour", "hour", "day"]
 
 
 # The call outcome that triggers a retry.
 RetryAfter = Literal["busy", "no_answer", "failed", "unconfirmed"]
+
+
+# The kind of resource that a review item belongs to.
+ReviewKind = Literal["audio", "template", "flow", "queue", "pronunciation"]
+
+
+# The review status of an item. Only approved items are played.
+ReviewStatus = Literal["pending", "approved", "rejected"]
 
 
 # A user role.
@@ -5489,7 +5930,7 @@ ScheduledKind = Literal["campaign", "cdr_export"]
 
 
 # A permission of an API key.
-Scope = Literal["notices:send", "calls:dial", "calls:read", "numbers:read", "recordings:read", "deliveries:read", "deliveries:resend", "media:read", "media:write", "keys:manage", "settings:read", "settings:write", "users:manage", "audit:read", "accounts:manage"]
+Scope = Literal["notices:send", "calls:dial", "calls:read", "numbers:read", "recordings:read", "deliveries:read", "deliveries:resend", "media:read", "media:write", "keys:manage", "settings:read", "settings:write", "users:manage", "audit:read", "accounts:manage", "billing:read"]
 
 
 # The output format of a SIP trace.
@@ -5500,13 +5941,17 @@ SipFormat = Literal["json", "ladder", "text", "pcap"]
 SpeechLanguage = Literal["zh", "en"]
 
 
+# Whether an import keeps or removes the rates that its file does not have.
+TariffImportMode = Literal["merge", "replace"]
+
+
 # `delivered` for a 2xx response, `rejected` for any other response, `blocked` if `callbacks.allow`
 # excludes the address, and `failed` if there was no response for another reason.
 TestEventOutcome = Literal["delivered", "rejected", "blocked", "failed"]
 
 
 # One of an application's callback URLs.
-TestEventTarget = Literal["notice_url", "status_url", "cdr_url", "recording_url", "agent_url", "note_url"]
+TestEventTarget = Literal["notice_url", "status_url", "cdr_url", "recording_url", "agent_url", "note_url", "balance_url"]
 
 
 # A trunk's state.

@@ -1497,6 +1497,103 @@ export class Operations {
   }
 
   /**
+   * Get the balance
+   *
+   * Returns the account's funds, limits and spending. It also succeeds while billing is off.
+   * Requires the `billing:read` scope.
+   */
+  getBalance(
+    options?: CallOptions,
+  ): Promise<t.AccountBalance> {
+    return this.#transport.json({
+      method: "GET",
+      path: () => `/api/v1/billing/balance`,
+      options,
+    });
+  }
+
+  /**
+   * List ledger entries
+   *
+   * Returns charges, top-ups and adjustments, newest first. A sub-account whose parent pays sees
+   * only its own charges. Requires the `billing:read` scope.
+   */
+  listLedger(
+    parameters?: {
+      /** Only entries of this kind. */
+      kind?: t.LedgerEntryKind;
+      /** Filter by account. */
+      accountSid?: string;
+      /** A charge's call ID, or the operator's reference. */
+      reference?: string;
+      /** Only changes at or after this time (RFC 3339). */
+      since?: Date | string;
+      /** Only changes before this time (RFC 3339). */
+      until?: Date | string;
+      /** The page size, 1 to 500. */
+      limit?: number;
+      /** The `nextCursor` of the previous page. */
+      cursor?: string;
+    },
+    options?: CallOptions,
+  ): Pages<t.LedgerEntry, t.LedgerPage> {
+    return this.#transport.pages({
+      method: "GET",
+      path: () => `/api/v1/billing/ledger`,
+      parameters,
+      options,
+    }, "entries");
+  }
+
+  /**
+   * Get a monthly statement
+   *
+   * Returns the ledger's totals by day and account. A charge belongs to the day on which its
+   * conversation ended. A sub-account that spends its parent's balance sees only its own
+   * charges. Requires the `billing:read` scope.
+   */
+  getStatement(
+    parameters?: {
+      /** A month in the account's time zone, such as `2026-11`. Default: the current month. */
+      month?: string;
+    },
+    options?: CallOptions,
+  ): Promise<t.MonthlyStatement> {
+    return this.#transport.json({
+      method: "GET",
+      path: () => `/api/v1/billing/statement`,
+      parameters,
+      options,
+    });
+  }
+
+  /**
+   * Download a monthly statement for Excel
+   *
+   * A localised workbook with the month's totals, its top-ups and adjustments, and up to 200,000
+   * charged legs. Requires the `billing:read` scope. Call details also require `calls:read`, and
+   * those of sub-accounts `accounts:manage`.
+   */
+  downloadStatement(
+    parameters?: {
+      /** A month in the account's time zone, such as `2026-11`. Default: the current month. */
+      month?: string;
+      /** From 1 to the statement's `parts`. Default: 1. */
+      part?: number;
+      /** Default: `zh`. */
+      language?: t.FileLanguage;
+    },
+    options?: CallOptions,
+  ): Promise<Response> {
+    return this.#transport.file({
+      method: "GET",
+      path: () => `/api/v1/billing/statement.xlsx`,
+      parameters,
+      options,
+    });
+  }
+
+  /**
    * List callback deliveries
    *
    * Returns the account's callbacks and their delivery status, newest first. Requires the
@@ -2594,6 +2691,35 @@ export class Operations {
       path: () => `/api/v1/cdrs/${part(cdrId)}/push`,
       options,
     });
+  }
+
+  /**
+   * List the review status of content
+   *
+   * Returns the account's audio files, texts and pronunciations with the operator's decisions. The
+   * list is empty unless the account is under content review. Requires the `media:read` scope.
+   */
+  listContentReviews(
+    parameters?: {
+      /** Only items with this status. */
+      status?: t.ReviewStatus;
+      /** Only items of this kind. */
+      kind?: t.ReviewKind;
+      /** Only items with exactly this name. */
+      name?: string;
+      /** The page size, 1 to 500. */
+      limit?: number;
+      /** The `nextCursor` of the previous page. */
+      cursor?: string;
+    },
+    options?: CallOptions,
+  ): Pages<t.ReviewItem, t.ReviewItemPage> {
+    return this.#transport.pages({
+      method: "GET",
+      path: () => `/api/v1/content-reviews`,
+      parameters,
+      options,
+    }, "items");
   }
 
   /**
@@ -4260,6 +4386,124 @@ export class Operations {
   }
 
   /**
+   * List platform do-not-call numbers
+   *
+   * Returns a page of the numbers that no account may call, newest first. For platform operators
+   * only.
+   */
+  listPlatformDoNotCall(
+    parameters?: {
+      /** Filter by number, in any format. */
+      number?: string;
+      /** The page size, 1 to 500. */
+      limit?: number;
+      /** The `nextCursor` of the previous page. */
+      cursor?: string;
+    },
+    options?: CallOptions,
+  ): Pages<t.DoNotCall, t.DoNotCallPage> {
+    return this.#transport.pages({
+      method: "GET",
+      path: () => `/api/v1/platform-do-not-call`,
+      parameters,
+      options,
+    }, "numbers");
+  }
+
+  /**
+   * Add a platform do-not-call number
+   *
+   * Stops every outbound call to the number from every account, including verification codes. A
+   * call in progress continues. An existing entry is unchanged. For platform operators only.
+   */
+  addPlatformDoNotCall(
+    body: t.NewDoNotCall,
+    options?: CallOptions,
+  ): Promise<t.AddedDoNotCall> {
+    return this.#transport.json({
+      method: "POST",
+      path: () => `/api/v1/platform-do-not-call`,
+      json: body,
+      options,
+    });
+  }
+
+  /**
+   * Download the platform do-not-call list as XLSX
+   *
+   * Returns a workbook with every number, its note and when it was added. For platform operators
+   * only.
+   */
+  downloadPlatformDoNotCallXlsx(
+    parameters?: {
+      /** The language of the file. Default: `zh`. */
+      language?: t.FileLanguage;
+    },
+    options?: CallOptions,
+  ): Promise<Response> {
+    return this.#transport.file({
+      method: "GET",
+      path: () => `/api/v1/platform-do-not-call.xlsx`,
+      parameters,
+      options,
+    });
+  }
+
+  /**
+   * Preview a platform do-not-call file
+   *
+   * Parses a file as an upload would, without storing it. For platform operators only.
+   */
+  previewPlatformDoNotCall(
+    body: Binary,
+    options?: CallOptions,
+  ): Promise<t.ListPreview> {
+    return this.#transport.json({
+      method: "POST",
+      path: () => `/api/v1/platform-do-not-call/preview`,
+      bytes: body,
+      mediaType: "text/csv",
+      options,
+    });
+  }
+
+  /**
+   * Upload platform do-not-call numbers
+   *
+   * The body is a CSV, text or .xlsx file of at most 16 MiB, as for an account's list. For
+   * platform operators only.
+   */
+  uploadPlatformDoNotCall(
+    body: Binary,
+    options?: CallOptions,
+  ): Promise<t.UploadedDoNotCall> {
+    return this.#transport.json({
+      method: "POST",
+      path: () => `/api/v1/platform-do-not-call/upload`,
+      bytes: body,
+      mediaType: "text/csv",
+      options,
+    });
+  }
+
+  /**
+   * Remove a platform do-not-call number
+   *
+   * Allows calls to the number again. Campaigns that already skipped it do not retry it. For
+   * platform operators only.
+   */
+  removePlatformDoNotCall(
+    number: string,
+    options?: CallOptions,
+  ): Promise<void> {
+    return this.#transport.json({
+      method: "DELETE",
+      path: () => `/api/v1/platform-do-not-call/${part(number)}`,
+      options,
+    });
+  }
+
+  /**
    * Get effective limits
    *
    * Returns the account's current limits and defaults, each with its source. Requires the
@@ -4548,6 +4792,31 @@ export class Operations {
       path: () => `/api/v1/queues/${part(queue)}/detach`,
       options,
     });
+  }
+
+  /**
+   * List the account's rates
+   *
+   * Returns the current and future rates by which the account is charged, or none if its billing
+   * is off. Requires the `billing:read` scope.
+   */
+  listRates(
+    parameters?: {
+      /** Filter by a number or its first digits. Shorter prefixes that cover it are included. */
+      prefix?: string;
+      /** The page size, 1 to 500. */
+      limit?: number;
+      /** The `nextCursor` of the previous page. */
+      cursor?: string;
+    },
+    options?: CallOptions,
+  ): Pages<t.TariffRate, t.RatePage> {
+    return this.#transport.pages({
+      method: "GET",
+      path: () => `/api/v1/rates`,
+      parameters,
+      options,
+    }, "rates");
   }
 
   /**
@@ -4920,6 +5189,76 @@ export class Operations {
       parameters,
       options,
     }, "requests");
+  }
+
+  /**
+   * List the review queue
+   *
+   * Returns the items of every account under content review. For platform operators only.
+   */
+  listReviewQueue(
+    parameters?: {
+      /** Only this account's items, even if it is not under review yet. */
+      accountSid?: string;
+      /** Only items with this status. */
+      status?: t.ReviewStatus;
+      /** Only items of this kind. */
+      kind?: t.ReviewKind;
+      /** The page size, 1 to 500. */
+      limit?: number;
+      /** The `nextCursor` of the previous page. */
+      cursor?: string;
+    },
+    options?: CallOptions,
+  ): Pages<t.ReviewItem, t.ReviewItemPage> {
+    return this.#transport.pages({
+      method: "GET",
+      path: () => `/api/v1/review-queue`,
+      parameters,
+      options,
+    }, "items");
+  }
+
+  /**
+   * Decide on a review item
+   *
+   * Approves or rejects the content with this hash; `pending` withdraws a decision. Fails with
+   * `not_found` if the content has changed since it was listed. For platform operators only.
+   */
+  decideReviewItem(
+    accountSid: string,
+    hash: string,
+    body: t.ReviewDecision,
+    options?: CallOptions,
+  ): Promise<t.ReviewItem> {
+    return this.#transport.json({
+      method: "PATCH",
+      path: () => `/api/v1/review-queue/${part(accountSid)}/${part(hash)}`,
+      json: body,
+      options,
+    });
+  }
+
+  /**
+   * Play a review item
+   *
+   * Returns a WAV file of the item as callees hear it. For platform operators only.
+   */
+  playReviewItem(
+    accountSid: string,
+    hash: string,
+    parameters?: {
+      /** The value to speak for each variable. */
+      sample?: string;
+    },
+    options?: CallOptions,
+  ): Promise<Response> {
+    return this.#transport.file({
+      method: "GET",
+      path: () => `/api/v1/review-queue/${part(accountSid)}/${part(hash)}/audio.wav`,
+      parameters,
+      options,
+    });
   }
 
   /**
@@ -5512,6 +5851,318 @@ export class Operations {
       parameters,
       options,
     }, "entries");
+  }
+
+  /**
+   * List all balances
+   *
+   * Returns every account, including deleted ones that have funds or a debt. For platform
+   * operators only.
+   */
+  listBalances(
+    options?: CallOptions,
+  ): Pages<t.AccountBalance, t.BalanceList> {
+    return this.#transport.pages({
+      method: "GET",
+      path: () => `/api/v1/system/balances`,
+      options,
+    }, "balances");
+  }
+
+  /**
+   * Adjust a balance
+   *
+   * Adds or deducts an amount, such as a refund or a correction. It may exceed the credit limit,
+   * and does not count towards spending limits. For platform operators only.
+   */
+  adjustBalance(
+    sid: string,
+    body: t.NewLedgerEntry,
+    options?: CallOptions,
+  ): Promise<t.LedgerEntry> {
+    return this.#transport.json({
+      method: "POST",
+      path: () => `/api/v1/system/balances/${part(sid)}/adjustments`,
+      json: body,
+      options,
+    });
+  }
+
+  /**
+   * Top up a balance
+   *
+   * Records a payment. Batches and campaigns that were paused for lack of funds resume. For
+   * platform operators only.
+   */
+  topUpBalance(
+    sid: string,
+    body: t.NewLedgerEntry,
+    options?: CallOptions,
+  ): Promise<t.LedgerEntry> {
+    return this.#transport.json({
+      method: "POST",
+      path: () => `/api/v1/system/balances/${part(sid)}/top-ups`,
+      json: body,
+      options,
+    });
+  }
+
+  /**
+   * Get revenue, cost and margin
+   *
+   * Returns the totals by account and by trunk for up to 366 days. They outlast call records and
+   * deleted accounts. Requires a platform operator.
+   */
+  getRevenue(
+    parameters?: {
+      /** A date, such as `2026-11-01`. Default: the first day of `lastDay`'s month. */
+      firstDay?: string;
+      /** The last date to include. Default: today. */
+      lastDay?: string;
+    },
+    options?: CallOptions,
+  ): Promise<t.RevenueReport> {
+    return this.#transport.json({
+      method: "GET",
+      path: () => `/api/v1/system/revenue`,
+      parameters,
+      options,
+    });
+  }
+
+  /**
+   * Download revenue for Excel
+   *
+   * A localised workbook, with the report's limits. Requires a platform operator.
+   */
+  downloadRevenue(
+    parameters?: {
+      /** A date, such as `2026-11-01`. Default: the first day of `lastDay`'s month. */
+      firstDay?: string;
+      /** The last date to include. Default: today. */
+      lastDay?: string;
+      /** Default: `zh`. */
+      language?: t.FileLanguage;
+    },
+    options?: CallOptions,
+  ): Promise<Response> {
+    return this.#transport.file({
+      method: "GET",
+      path: () => `/api/v1/system/revenue.xlsx`,
+      parameters,
+      options,
+    });
+  }
+
+  /**
+   * List tariff summaries
+   *
+   * Returns every tariff's size and use, without its rates. For platform operators only.
+   */
+  listTariffSummaries(
+    options?: CallOptions,
+  ): Pages<t.TariffSummary, t.TariffSummaries> {
+    return this.#transport.pages({
+      method: "GET",
+      path: () => `/api/v1/tariff-summaries`,
+      options,
+    }, "tariffs");
+  }
+
+  /**
+   * Download the rate import template
+   *
+   * Returns an empty workbook for `importTariffRates`. For platform operators only.
+   */
+  downloadTariffTemplate(
+    parameters?: {
+      /** The file's language. Default: `zh`. */
+      language?: t.FileLanguage;
+    },
+    options?: CallOptions,
+  ): Promise<Response> {
+    return this.#transport.file({
+      method: "GET",
+      path: () => `/api/v1/tariff-template.xlsx`,
+      parameters,
+      options,
+    });
+  }
+
+  /**
+   * List tariffs
+   *
+   * A tariff is a list of rates by number prefix: an account's prices, or a trunk's costs. For platform operators only.
+   */
+  listTariffs(
+    parameters?: {
+      /** The page size, 1 to 500. */
+      limit?: number;
+      /** The `nextCursor` of the previous page. */
+      cursor?: string;
+    },
+    options?: CallOptions,
+  ): Pages<t.TariffResource, t.TariffResources> {
+    return this.#transport.pages({
+      method: "GET",
+      path: () => `/api/v1/tariffs`,
+      parameters,
+      options,
+    }, "resources");
+  }
+
+  /**
+   * Delete a tariff
+   *
+   * Deletes the resource and its child resources. Fails with `resource_in_use` if other resources refer to it. Fails with `conflict` if a `yunling apply` file set manages it; detach it first.
+   */
+  deleteTariff(
+    tariff: string,
+    parameters?: {
+      /** The expected `ETag`, or `*`. A mismatch fails with `conflict`. */
+      ifMatch?: number | string;
+    },
+    options?: CallOptions,
+  ): Promise<void> {
+    return this.#transport.json({
+      method: "DELETE",
+      path: () => `/api/v1/tariffs/${part(tariff)}`,
+      parameters,
+      headers: { ifMatch: "if-match" },
+      options,
+    });
+  }
+
+  /**
+   * Get a tariff
+   *
+   * A tariff is a list of rates by number prefix: an account's prices, or a trunk's costs. For platform operators only.
+   */
+  getTariff(
+    tariff: string,
+    options?: CallOptions,
+  ): Promise<t.TariffResource> {
+    return this.#transport.json({
+      method: "GET",
+      path: () => `/api/v1/tariffs/${part(tariff)}`,
+      options,
+    });
+  }
+
+  /**
+   * Create or update a tariff
+   *
+   * Creates or replaces the named document. Repeating the request has no effect. The resource keeps its manager: the next `yunling apply` of its file performs a three-way merge, keeps changes made here and reports fields changed on both sides as conflicts. Secrets that are omitted, or sent back as returned, are unchanged. With `application/yaml`, send a `yunling apply` file that contains only this resource. Use `plan=true` to preview the changes without applying them.
+   */
+  putTariff(
+    tariff: string,
+    body: t.TariffDocument,
+    parameters?: {
+      /** The expected `ETag`, or `*`. A mismatch fails with `conflict`. */
+      ifMatch?: number | string;
+      /** Send `*` to create only. An existing name fails with `already_exists`. */
+      ifNoneMatch?: "*";
+      /** Returns the planned changes without applying them. */
+      plan?: boolean;
+    },
+    options?: CallOptions,
+  ): Promise<t.TariffWritten | t.ResourceChanges> {
+    return this.#transport.json({
+      method: "PUT",
+      path: () => `/api/v1/tariffs/${part(tariff)}`,
+      json: body,
+      parameters,
+      headers: { ifMatch: "if-match", ifNoneMatch: "if-none-match" },
+      options,
+    });
+  }
+
+  /**
+   * Detach a tariff from its file set
+   *
+   * The console then manages the resource, and the file set's `--prune` ignores it. Applying a file that still contains the resource attaches it again.
+   */
+  detachTariff(
+    tariff: string,
+    options?: CallOptions,
+  ): Promise<t.TariffResource> {
+    return this.#transport.json({
+      method: "POST",
+      path: () => `/api/v1/tariffs/${part(tariff)}/detach`,
+      options,
+    });
+  }
+
+  /**
+   * Import rates
+   *
+   * Reads up to 10,000 rates from a CSV or .xlsx file with the template's columns, and creates the
+   * tariff if it does not exist. Nothing is imported if any row is invalid. Importing the file
+   * again changes nothing. For platform operators only.
+   */
+  importTariffRates(
+    tariff: string,
+    body: Binary,
+    parameters?: {
+      /** `replace` removes the rates that the file does not have. Default: `merge`. */
+      mode?: t.TariffImportMode;
+    },
+    options?: CallOptions,
+  ): Promise<t.TariffImportReport> {
+    return this.#transport.json({
+      method: "POST",
+      path: () => `/api/v1/tariffs/${part(tariff)}/import`,
+      bytes: body,
+      mediaType: "text/csv",
+      parameters,
+      options,
+    });
+  }
+
+  /**
+   * Preview a rate import
+   *
+   * Returns what `importTariffRates` would do, and the invalid rows, without storing anything.
+   * For platform operators only.
+   */
+  previewTariffImport(
+    tariff: string,
+    body: Binary,
+    parameters?: {
+      /** `replace` removes the rates that the file does not have. Default: `merge`. */
+      mode?: t.TariffImportMode;
+    },
+    options?: CallOptions,
+  ): Promise<t.TariffImportReport> {
+    return this.#transport.json({
+      method: "POST",
+      path: () => `/api/v1/tariffs/${part(tariff)}/import/preview`,
+      bytes: body,
+      mediaType: "text/csv",
+      parameters,
+      options,
+    });
+  }
+
+  /**
+   * Download a tariff
+   *
+   * Returns the rates as a workbook for `importTariffRates`. For platform operators only.
+   */
+  downloadTariff(
+    tariff: string,
+    parameters?: {
+      /** The file's language. Default: `zh`. */
+      language?: t.FileLanguage;
+    },
+    options?: CallOptions,
+  ): Promise<Response> {
+    return this.#transport.file({
+      method: "GET",
+      path: () => `/api/v1/tariffs/${part(tariff)}/rates.xlsx`,
+      parameters,
+      options,
+    });
   }
 
   /**

@@ -24,10 +24,43 @@ export interface AcceptedQueueCall {
   conversationSid: string;
 }
 
+/** An account's funds, in yuan. A sub-account whose parent pays has no amounts. */
+export interface AccountBalance {
+  accountName: string;
+  accountSid: string;
+  /** The sum of the ledger. Negative for a debt. */
+  amount?: string;
+  /** What new calls can spend, given the credit limit, reservations and spending limits. */
+  available?: string;
+  /** How far the balance may fall below zero. */
+  creditLimit?: string;
+  dailyLimit?: string;
+  /** Whether the account's calls are charged. */
+  enabled: boolean;
+  /** Whether the balance plus the credit limit is at or below that threshold. */
+  low: boolean;
+  /** The threshold of the low-balance alert. */
+  lowBalance?: string;
+  monthlyLimit?: string;
+  /** The account that pays: this one or its parent. */
+  payerSid?: string;
+  /** Set aside for live calls. */
+  reserved?: string;
+  spentThisMonth?: string;
+  spentToday?: string;
+  status: BalanceStatus;
+  /** The name of the selling tariff. */
+  tariff?: string;
+}
+
 /** A tenant. Only `sid` is required. A token is generated if none is given. */
 export interface AccountDocument {
+  /** Turns billing on. Without it, a sub-account spends its parent's balance. Only the operator can change it. */
+  billing?: BillingDocument;
   /** Retention of call records and conversation data, in days. Default: unlimited. Recordings have their own retention period. */
   cdr_keep_days?: number;
+  /** Whether the operator must approve content before it is played, in this account and its sub-accounts. Only the operator can change it. Default: false. */
+  content_review?: boolean;
   /** The account's limits. Default: no account-level limits. */
   limits?: LimitsDocument;
   /** A display name. */
@@ -587,6 +620,8 @@ export interface ApplicationDocument {
   agent_url?: string;
   /** Whether result callbacks also include `answerime`, the published sample's misspelling. Default: false. */
   answerime?: boolean;
+  /** Receives the account's low-balance alerts. Default: none are sent. */
+  balance_url?: string;
   /** Collects the CDRs for `cdr_url` for this many seconds, and sends up to 500 in one `cdr.batch` callback. Default: each is sent at once. */
   cdr_batch_s?: number;
   /** The default CDR callback URL for click-to-call. */
@@ -744,6 +779,18 @@ export interface AuditPage {
   nextCursor?: string;
 }
 
+/** Every account's balance. */
+export interface BalanceList {
+  balances: AccountBalance[];
+}
+
+/**
+ * `off`: calls are free. `parent`: the parent account pays. `exhausted`, `daily_limit` and
+ * `monthly_limit`: too little is left for the cheapest outbound call. `deleted`: the account no
+ * longer exists.
+ */
+export type BalanceStatus = "off" | "parent" | "ok" | "low" | "exhausted" | "daily_limit" | "monthly_limit" | "deleted";
+
 /** A batch voice notification. */
 export interface Batch {
   /** Numbers by the carrier's announcement on their last call. Absent from lists. */
@@ -761,8 +808,9 @@ export interface Batch {
   /** When the last number got its result. */
   finishedAt?: string;
   /**
-   * Set while the platform has paused the batch: `speech_unavailable` or `speech_not_set_up`.
-   * Resume it once the cause is fixed.
+   * Set while the platform has paused the batch. After `speech_unavailable` or `speech_not_set_up`,
+   * resume it once the cause is fixed. After `insufficient_funds`, `spending_limit` or
+   * `content_not_approved`, it resumes automatically.
    */
   pauseReason?: string;
   /** Results per second over the last minute. */
@@ -851,6 +899,20 @@ export interface Bilingual {
   zh: string;
 }
 
+/** How an account pays for its calls. Amounts are in yuan. */
+export interface BillingDocument {
+  /** How far the balance may fall below zero. Default: 0, which means prepaid. */
+  credit_limit?: string | number;
+  /** The most that may be spent per day, in the account's time zone. Default: no limit. */
+  daily_limit?: string | number;
+  /** The threshold of the low-balance callback and email. */
+  low_balance?: string | number;
+  /** The most that may be spent per calendar month. Default: no limit. */
+  monthly_limit?: string | number;
+  /** The tariff by which calls are charged. */
+  tariff: string;
+}
+
 /** A new token. */
 export interface BrowserToken {
   /** The expiry time. */
@@ -929,6 +991,7 @@ export interface Call {
   callId: string;
   /** `completed`, `no-answer`, `time-out` or `failed`. */
   cause?: string;
+  charge?: CallCharge;
   conversationId: string;
   /** Talk time in seconds, from answer to hang-up. */
   durationS?: number;
@@ -1009,6 +1072,19 @@ export interface CallBackDocument {
 /** Why a leg ended. */
 export type CallCause = "completed" | "no-answer" | "time-out" | "failed";
 
+/** A billed leg's charge and the rate applied, once its conversation has ended. Amounts are in yuan. */
+export interface CallCharge {
+  /** Zero if the leg was not answered. */
+  amount: string;
+  /** Talk time in seconds, rounded up to the first block and whole increments. */
+  billedS: number;
+  connectionFee: string;
+  firstBlockS: number;
+  incrementS: number;
+  /** The price per minute, in yuan. */
+  price: string;
+}
+
 /** Calls by outcome. */
 export interface CallCounts {
   /** All dialled calls that have ended. */
@@ -1052,11 +1128,15 @@ export interface CallDetailLeg {
   /** The carrier's announcement, if the call was not answered and one was recognised. */
   announcement?: string;
   answerTime: string;
+  /** Talk time in seconds, rounded up to the first block and whole increments. */
+  billedDuration?: string;
   /** The leg's position, from `0`. In click-to-call, `0` is the caller and `1` the callee. */
   callSeq: string;
   callSid: string;
   /** `completed`, `no-answer`, `time-out` or `failed`. */
   cause: string;
+  /** The charge, in yuan. This and the following fields are left out if the leg is not billed. */
+  charge?: string;
   /** The disposition that this leg's agent chose. Left out if there is none. */
   disposition?: string;
   /** Talk time in seconds, from answer to hang-up. */
@@ -1078,6 +1158,14 @@ export interface CallDetailLeg {
    * none.
    */
   queue: string;
+  /** The connection fee, in yuan. */
+  rateConnectionFee?: string;
+  /** The first block, in seconds. */
+  rateFirstBlock?: string;
+  /** The increment, in seconds. */
+  rateIncrement?: string;
+  /** The price per minute, in yuan. */
+  ratePrice?: string;
   ringTime: string;
   /** The final SIP status. */
   sipCode: string;
@@ -1122,6 +1210,8 @@ export interface CallDetailRecord {
   /** Only in a search with `summary=true`. */
   summary?: CallSummary;
   survey?: CallSurvey;
+  /** The sum of the legs' charges, in yuan. Left out if no leg is billed. */
+  totalCharge?: string;
   userData: string;
 }
 
@@ -1521,6 +1611,22 @@ export interface CampaignCounts {
   waiting: number;
 }
 
+/** What the pending numbers cost if each answers once. For a recurring campaign, it covers one run. */
+export interface CampaignEstimate {
+  /** In yuan, without calls to agents and transfer targets. */
+  amount: string;
+  /** The assumed talk time of each call, in seconds. */
+  assumedDurationS: number;
+  /** Whether the available funds and the spending limits allow every call. */
+  isCovered: boolean;
+  /** What would pause the campaign: `funds`, `daily_spend` or `monthly_spend`. */
+  limitedBy?: string;
+  /** The count of numbers in the amount. */
+  numbers: number;
+  /** The count of numbers without a rate, which will not be called. */
+  unrated: number;
+}
+
 /** One number of a campaign. */
 export interface CampaignNumber {
   /** The carrier's announcement on the last call. */
@@ -1571,6 +1677,7 @@ export interface CampaignPage {
 export interface CampaignPlan {
   /** The evaluated time: now, or a recurring campaign's next run. */
   at: string;
+  estimate?: CampaignEstimate;
   /** Numbers that would be called later, by hour. */
   later: PlannedHour[];
   /** Numbers that would not be called, by campaign rule. */
@@ -1644,8 +1751,9 @@ export interface CampaignSummary {
   /** For a recurring campaign, the start of the next run. */
   nextRunAt?: string;
   /**
-   * Set while the platform has paused the campaign: `speech_unavailable` or `speech_not_set_up`.
-   * Resume it once the cause is fixed.
+   * Set while the platform has paused the campaign. After `speech_unavailable` or `speech_not_set_up`,
+   * resume it once the cause is fixed. After `insufficient_funds`, `spending_limit` or
+   * `content_not_approved`, it resumes automatically.
    */
   pauseReason?: string;
   /** The number of rejected rows. */
@@ -2867,6 +2975,36 @@ export interface JobSchedulePage {
 /** A language of the prompt packs. */
 export type Lang = "zh" | "en";
 
+/** One change to a balance, in yuan. */
+export interface LedgerEntry {
+  /** The account of a charged call, or else the payer. */
+  accountSid: string;
+  /** Negative for a charge or a deduction. */
+  amount: string;
+  at: string;
+  /** The balance after this entry. Absent for a sub-account whose parent pays. */
+  balance?: string;
+  /** Unique within the ledger. */
+  id: string;
+  kind: LedgerEntryKind;
+  note?: string;
+  /** A charge's call ID, or the operator's reference. */
+  reference: string;
+  /** Who posted a top-up or adjustment. Shown only to operators. */
+  who?: string;
+}
+
+/** The kind of a ledger entry. */
+export type LedgerEntryKind = "charge" | "top_up" | "adjustment";
+
+/** A page of ledger entries. */
+export interface LedgerPage {
+  /** Newest first. */
+  entries: LedgerEntry[];
+  /** The cursor for the next page. Absent on the last page. */
+  nextCursor?: string;
+}
+
 /** An account's limits. An omitted field sets no account-level limit. */
 export interface LimitsDocument {
   /** Maximum calls to one callee per day in the callee's time zone, across notifications, batches and campaigns. */
@@ -3352,6 +3490,31 @@ export interface MobileAreaPage {
   updatedAt?: string;
 }
 
+/** An account's charges and payments in one calendar month. */
+export interface MonthlyStatement {
+  /** The account and its sub-accounts, if they had charges. */
+  accounts: StatementAccount[];
+  adjustments: string;
+  charges: string;
+  /** Absent if the account has no balance of its own. */
+  closingBalance?: string;
+  /** Every day of the month, oldest first. */
+  days: StatementDay[];
+  /** The number of charged legs. */
+  legs: number;
+  /** The month, such as `2026-11`. */
+  month: string;
+  /** Absent if the account has no balance of its own. */
+  openingBalance?: string;
+  /** The part of `charges` that came from the parent account's balance. */
+  paidByParent: string;
+  /** The number of workbooks needed to list every charged leg. */
+  parts: number;
+  topUps: string;
+  /** The account's time zone, which defines the days. */
+  zone: string;
+}
+
 /** An account's usage in one calendar month. */
 export interface MonthlyUsage {
   /** The applications that had calls. */
@@ -3380,8 +3543,12 @@ export interface NationalCalendar {
 
 /** The resource to create. The server generates its `sid`. */
 export interface NewAccount {
+  /** Turns billing on. Without it, a sub-account spends its parent's balance. Only the operator can change it. */
+  billing?: BillingDocument;
   /** Retention of call records and conversation data, in days. Default: unlimited. Recordings have their own retention period. */
   cdr_keep_days?: number;
+  /** Whether the operator must approve content before it is played, in this account and its sub-accounts. Only the operator can change it. Default: false. */
+  content_review?: boolean;
   /** The account's limits. Default: no account-level limits. */
   limits?: LimitsDocument;
   /** A display name. */
@@ -3427,6 +3594,8 @@ export interface NewApplication {
   agent_url?: string;
   /** Whether result callbacks also include `answerime`, the published sample's misspelling. Default: false. */
   answerime?: boolean;
+  /** Receives the account's low-balance alerts. Default: none are sent. */
+  balance_url?: string;
   /** Collects the CDRs for `cdr_url` for this many seconds, and sends up to 500 in one `cdr.batch` callback. Default: each is sent at once. */
   cdr_batch_s?: number;
   /** The default CDR callback URL for click-to-call. */
@@ -3626,6 +3795,19 @@ export interface NewInvitation {
   name?: string;
   /** The user's role. It cannot exceed your own permissions. */
   role: Role;
+}
+
+/** A top-up or adjustment. */
+export interface NewLedgerEntry {
+  /** In yuan. Only an adjustment may be negative. */
+  amount: string;
+  /** Up to 200 characters. The tenant can read it. */
+  note?: string;
+  /**
+   * Your ID for the entry, such as a payment number, of up to 64 characters. A repeat with the
+   * same amount returns the first entry; one with another amount fails with `conflict`.
+   */
+  reference: string;
 }
 
 /** A caller to list. Give exactly one of `number`, `conversationId` and `id`. */
@@ -4293,6 +4475,34 @@ export interface QueueWritten {
   warnings?: string[];
 }
 
+/** The direction of a call over a trunk. */
+export type RateDirection = "outbound" | "inbound";
+
+/** The price of calls to one prefix. */
+export interface RateDocument {
+  /** Yuan per answered call. Default: 0. */
+  connection_fee?: string | number;
+  /** The direction of the calls. Default: outbound. */
+  direction?: "outbound" | "inbound";
+  /** The rate applies from the start of this day in the node's time zone. Default: always. */
+  effective_from?: string;
+  /** The least time that is billed, in seconds. Default: 60. */
+  first_block_s?: number;
+  /** Further time is rounded up to this many seconds. Default: 60. */
+  increment_s?: number;
+  /** A prefix of the called number, such as `139`, `010` or `+852`, or `*` for every number. */
+  prefix: string;
+  /** Yuan per minute, from 0 to 1000, with up to 6 decimals. */
+  price: string | number;
+}
+
+/** A page of rates. */
+export interface RatePage {
+  /** The cursor for the next page. Absent on the last page. */
+  nextCursor?: string;
+  rates: TariffRate[];
+}
+
 /** Stores the customer's satisfaction score. */
 export interface RateStepDocument {
   /** The score's wording, for call records. */
@@ -4411,6 +4621,94 @@ export interface RestDocument {
 
 /** The call outcome that triggers a retry. */
 export type RetryAfter = "busy" | "no_answer" | "failed" | "unconfirmed";
+
+/** Revenue, cost and margin in a range of days. Rows are sorted by revenue, highest first. */
+export interface RevenueReport {
+  accounts: RevenueRow[];
+  firstDay: string;
+  lastDay: string;
+  total: RevenueTotals;
+  trunks: RevenueRow[];
+  /** The platform's time zone, which defines the days. */
+  zone: string;
+}
+
+/** The revenue of one account or trunk. */
+export interface RevenueRow {
+  /** The AccountSid, or the trunk's name. */
+  id: string;
+  /** The display name. Absent if it was deleted. */
+  name?: string;
+  /** A sub-account's parent, whose row does not include this one. */
+  parent?: string;
+  totals: RevenueTotals;
+}
+
+/** Totals of the answered legs that have a charge or a cost. */
+export interface RevenueTotals {
+  cost: string;
+  legs: number;
+  /** Revenue less cost. It is only an upper bound unless `uncostedLegs` is 0. */
+  margin: string;
+  /**
+   * The margin as a fraction of the revenue, among the legs with a cost rate. Absent if they
+   * have no revenue.
+   */
+  marginRate?: number;
+  revenue: string;
+  /** Total talk time of these calls, in seconds. */
+  talkS: number;
+  /** The legs for which the trunk had no cost rate. */
+  uncostedLegs: number;
+  /** The revenue of the legs without a cost rate. */
+  uncostedRevenue: string;
+}
+
+/** A decision on a review item. */
+export interface ReviewDecision {
+  /** Shown to the tenant. At most 200 characters, and required for a rejection. */
+  reason?: string;
+  status: ReviewStatus;
+}
+
+/** An audio file, text or pronunciation, and the decision on it. */
+export interface ReviewItem {
+  accountName: string;
+  accountSid: string;
+  /** The application whose library has the audio file. */
+  appid?: string;
+  decidedAt?: string;
+  decidedBy?: string;
+  /** Identifies the content. An account's items with the same hash share one decision. */
+  hash: string;
+  kind: ReviewKind;
+  lang?: string;
+  /** The name of the file, template, flow or queue, or the text that a pronunciation replaces. */
+  name: string;
+  reason?: string;
+  status: ReviewStatus;
+  /** The text with its placeholders, or what a pronunciation says. */
+  text?: string;
+  /** The names of the text's variables. */
+  variables: string[];
+}
+
+/** A page of review items, ordered by account, kind and name. */
+export interface ReviewItemPage {
+  items: ReviewItem[];
+  /** The cursor for the next page. Absent on the last page. */
+  nextCursor?: string;
+  /** The number of pending items in those accounts. */
+  pending: number;
+  /** Whether content review is on for any account that the list covers. */
+  required: boolean;
+}
+
+/** The kind of resource that a review item belongs to. */
+export type ReviewKind = "audio" | "template" | "flow" | "queue" | "pronunciation";
+
+/** The review status of an item. Only approved items are played. */
+export type ReviewStatus = "pending" | "approved" | "rejected";
 
 /** A user role. */
 export type Role = "operator" | "owner" | "admin" | "analyst" | "supervisor" | "agent";
@@ -4533,7 +4831,7 @@ export interface ScheduleWritten {
 export type ScheduledKind = "campaign" | "cdr_export";
 
 /** A permission of an API key. */
-export type Scope = "notices:send" | "calls:dial" | "calls:read" | "numbers:read" | "recordings:read" | "deliveries:read" | "deliveries:resend" | "media:read" | "media:write" | "keys:manage" | "settings:read" | "settings:write" | "users:manage" | "audit:read" | "accounts:manage";
+export type Scope = "notices:send" | "calls:dial" | "calls:read" | "numbers:read" | "recordings:read" | "deliveries:read" | "deliveries:resend" | "media:read" | "media:write" | "keys:manage" | "settings:read" | "settings:write" | "users:manage" | "audit:read" | "accounts:manage" | "billing:read";
 
 /** A two-factor setup that awaits confirmation. */
 export interface SecondFactor {
@@ -4709,6 +5007,27 @@ export interface SpokenWords {
   words: string;
 }
 
+/** The charges of one account. */
+export interface StatementAccount {
+  account: string;
+  charges: string;
+  /** The number of charged legs. */
+  legs: number;
+  /** The display name. Absent if it was deleted. */
+  name?: string;
+}
+
+/** The ledger's totals on one day. */
+export interface StatementDay {
+  adjustments: string;
+  charges: string;
+  /** The date, such as `2026-11-24`. */
+  date: string;
+  /** The number of charged legs. */
+  legs: number;
+  topUps: string;
+}
+
 /** A step. Set exactly one field besides `title`. */
 export interface StepDocument {
   /** Sends an HTTP request to your backend. */
@@ -4807,6 +5126,115 @@ export interface SystemStatus {
   version: string;
 }
 
+/** A price list. Accounts are charged by one, and trunks can have one for their costs. */
+export interface TariffDocument {
+  /** The name that accounts and trunks refer to. */
+  name: string;
+  /** Up to 10,000 rates. A call gets the latest effective rate of the longest matching prefix. */
+  rates?: RateDocument[];
+  /** A display name. */
+  title?: string;
+}
+
+/** Whether an import keeps or removes the rates that its file does not have. */
+export type TariffImportMode = "merge" | "replace";
+
+/** The result or preview of a rate import. */
+export interface TariffImportReport {
+  added: number;
+  changed: number;
+  /** Rates that the file repeats. */
+  duplicates: number;
+  /** The count of hidden or filtered rows that were skipped. */
+  hiddenRows?: number;
+  /** The headers of columns that are not read. */
+  ignoredColumns: string[];
+  /** Whether the import creates the tariff. */
+  isNew: boolean;
+  /** The file's first 20 rates, as they are after the import. */
+  rates: TariffRate[];
+  /** The first 100 rejected rows. */
+  reasons: RejectedLine[];
+  /** Rejected rows. */
+  rejected: number;
+  removed: number;
+  /**
+   * Rows left out on purpose, which do not count as rejected: hidden rows, repeats of a number
+   * with different values, and titles with a number. At most 1,000 of each kind.
+   */
+  skipped?: RejectedLine[];
+  unchanged: number;
+  /** What to check in the file, such as a second phone column or a sheet that was not read. */
+  warnings?: string[];
+}
+
+/** The price of calls to one prefix. */
+export interface TariffRate {
+  /** Yuan per answered call. */
+  connectionFee: string;
+  direction: RateDirection;
+  /** The rate's first day, in the platform's time zone. */
+  effectiveFrom?: string;
+  /** The least time that is billed, in seconds. */
+  firstBlockS: number;
+  /** Further time is rounded up to this many seconds. */
+  incrementS: number;
+  /** A prefix of the called number, or `*` for every number. */
+  prefix: string;
+  /** Yuan per minute. */
+  price: string;
+}
+
+export interface TariffResource {
+  document: TariffDocument;
+  /** The resource's key in the collection. */
+  key: string;
+  /** The resource's manager: `console`, or `file:` followed by the `yunling apply` set name. */
+  owner: string;
+  /** The resource's secrets by field name. Equal fingerprints mean equal secrets. */
+  secrets: Record<string, {
+    fingerprint: string;
+    set: boolean;
+  }>;
+  updatedAt: string;
+  /** Increases by one with each change. Also sent as the `ETag`. */
+  version: number;
+}
+
+export interface TariffResources {
+  /** The cursor for the next page. Absent on the last page. */
+  nextCursor?: string;
+  resources: TariffResource[];
+}
+
+/** All tariffs, sorted by name. */
+export interface TariffSummaries {
+  tariffs: TariffSummary[];
+}
+
+/** A tariff without its rates. */
+export interface TariffSummary {
+  /** The number of accounts and sub-accounts that are charged by it. */
+  accounts: number;
+  name: string;
+  /** The number of rates. */
+  rates: number;
+  title?: string;
+  /** The number of trunks that have it as their cost tariff. */
+  trunks: number;
+}
+
+export interface TariffWritten {
+  /** Generated secrets. They are returned only once. */
+  minted?: Array<{
+    name: string;
+    secret: string;
+  }>;
+  resource: TariffResource;
+  /** Callback URLs that this server blocks. They do not prevent saving. */
+  warnings?: string[];
+}
+
 /**
  * `delivered` for a 2xx response, `rejected` for any other response, `blocked` if `callbacks.allow`
  * excludes the address, and `failed` if there was no response for another reason.
@@ -4830,7 +5258,7 @@ export interface TestEventResult {
 }
 
 /** One of an application's callback URLs. */
-export type TestEventTarget = "notice_url" | "status_url" | "cdr_url" | "recording_url" | "agent_url" | "note_url";
+export type TestEventTarget = "notice_url" | "status_url" | "cdr_url" | "recording_url" | "agent_url" | "note_url" | "balance_url";
 
 /** A timeline event. */
 export interface TimelineEvent {
@@ -4866,6 +5294,8 @@ export interface TimelineHead {
   summary?: CallSummary;
   /** The called number. For click-to-call, the callee. */
   to: string;
+  /** The sum of the legs' charges, in yuan. Left out if no leg is billed. */
+  totalCharge?: string;
   /** The request's user data. */
   userData?: string;
 }
@@ -4878,6 +5308,7 @@ export interface TimelineLeg {
   announcement?: CarrierAnnouncement;
   answeredAt?: string;
   callId: string;
+  charge?: CallCharge;
   endedAt?: string;
   /** Whether `mos` is low enough for the CDR filter `quality=poor`. */
   isPoorQuality?: boolean;
@@ -4991,6 +5422,8 @@ export interface TrunkDocument {
   };
   /** Codecs to offer, in order of preference. Default: pcma, pcmu. */
   codecs?: Array<"pcma" | "pcmu">;
+  /** The tariff by which the carrier charges. Accounts never see it. Default: no costs are recorded. */
+  cost_tariff?: string;
   /** The SIP domain in the Request-URI, To and the registration, as IMS lines need it. It is never resolved: messages go to `uri`. */
   domain?: string;
   /** Whether calls can use the trunk. Default: true. */
@@ -5369,6 +5802,23 @@ export interface AgentEventCallback {
   workStatus?: string;
 }
 
+export interface BalanceLowCallback {
+  /** The account. */
+  accountSid: string;
+  /** The application. */
+  appSid: string;
+  /** When the balance became low, RFC 3339. */
+  at: string;
+  /** The sum of the ledger. Negative for a debt. */
+  balance: string;
+  /** How far the balance may fall below zero. */
+  creditLimit: string;
+  /** The threshold of the low-balance alert. */
+  lowBalance: string;
+  /** `balance.low` */
+  type: string;
+}
+
 export interface CallNotedCallback {
   /** The account. */
   accountSid: string;
@@ -5516,12 +5966,16 @@ export interface ConversationRecordCallback {
     announcement?: string;
     /** When the call was answered. */
     answerTime?: string;
+    /** Talk time in seconds, rounded up to the first block and whole increments. */
+    billedDuration?: string;
     /** `0` the caller, `1` the callee, `2`… third parties. */
     callSeq?: string;
     /** The leg. */
     callSid?: string;
     /** Why it ended. */
     cause?: string;
+    /** Addition: the charge, in yuan. It, `billedDuration` and the rate's fields are left out if the leg is not billed. */
+    charge?: string;
     /** Addition: the disposition that this leg's agent chose before the call ended; otherwise left out. */
     disposition?: string;
     /** Talk time in seconds, from answer to hang-up. */
@@ -5538,6 +5992,14 @@ export interface ConversationRecordCallback {
     note?: string;
     /** Addition: the queue that the call came through. Click-to-call has none. */
     queue?: string;
+    /** The connection fee, in yuan. */
+    rateConnectionFee?: string;
+    /** The first block, in seconds. */
+    rateFirstBlock?: string;
+    /** The increment, in seconds. */
+    rateIncrement?: string;
+    /** The price per minute, in yuan. */
+    ratePrice?: string;
     /** When ringing started. */
     ringTime?: string;
     /** Addition. */
