@@ -106,6 +106,18 @@ async fn a_live_call_follows_the_current_decisions() {
 }
 
 #[tokio::test]
+async fn a_deleted_accounts_live_call_plays_nothing_of_its_own() {
+    let (world, _, application) = Box::pin(open()).await;
+    set_status(&world, "prompt1.wav", Approved).await;
+    let config = world.app.config();
+    let review = config.review_of(&AccountId::new("deleted")).unwrap();
+    assert!(review.check_audio("prompt1.wav", &application.media["prompt1.wav"]).is_err());
+
+    configure(&world, false).await;
+    assert!(world.app.config().review_of(&AccountId::new("deleted")).is_none());
+}
+
+#[tokio::test]
 async fn an_unapproved_pronunciation_is_never_spoken() {
     let (world, earlier, application) = Box::pin(open()).await;
     let script = || speech::to_script(&world.app, &current(&world), "张三您好", Lang::Zh);

@@ -5,7 +5,7 @@ mod items;
 mod refusal;
 
 use std::collections::HashSet;
-use std::sync::Arc;
+use std::sync::{Arc, LazyLock};
 
 pub use items::{Item, ItemContent, ItemKind};
 pub use refusal::Refusal;
@@ -19,7 +19,7 @@ use super::{Account, ConfigSnapshot, MediaRef};
 use crate::App;
 
 /// An account's content and the decisions on it.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub struct ContentReview {
     items: Vec<Item>,
     decisions: Decisions,
@@ -102,7 +102,10 @@ impl ContentReview {
 impl ConfigSnapshot {
     /// Returns `None` unless the account is under content review.
     pub fn review_of(&self, account: &AccountId) -> Option<&Arc<ContentReview>> {
-        self.reviews.get(account)
+        static NOTHING_APPROVED: LazyLock<Arc<ContentReview>> = LazyLock::new(Arc::default);
+        // Deleting a sub-account must not free its live calls from review.
+        let may_have_had_review = !self.reviews.is_empty() && self.account(account).is_none();
+        self.reviews.get(account).or(may_have_had_review.then(|| &*NOTHING_APPROVED))
     }
 }
 
