@@ -61,7 +61,9 @@ impl Core {
             Input::Centre(_) | Input::Restore(_) => return None,
             Input::FundsLow(party) | Input::OutOfFunds(party) if !self.is_up(party) => return None,
             Input::FundsLow(party) => {
-                let leaving = if self.has_spare_party() { vec![party] } else { self.up_parties() };
+                // The end of one of the first two legs usually ends the conversation.
+                let leaves_alone = self.has_spare_party() && matches!(party, Party(2..));
+                let leaving = if leaves_alone { vec![party] } else { self.up_parties() };
                 for party in leaving {
                     self.with_leg(party, Leg::warn_of_ending);
                 }

@@ -272,6 +272,14 @@ fn a_third_party_without_funds_leaves_alone() {
 }
 
 #[test]
+fn a_consultation_is_warned_of_the_customers_end() {
+    let mut rig = consulting();
+    rig.input(0, Input::FundsLow(Party::FIRST));
+    let outputs = rig.calls[0].outputs.iter();
+    assert_eq!(outputs.filter(|output| matches!(output, Output::Announce { .. })).count(), 3);
+}
+
+#[test]
 fn two_parties_are_warned_once_and_end_together() {
     let mut rig = Rig::talking(json!({}));
     let agent = rig.phone("a").party;
