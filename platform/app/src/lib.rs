@@ -34,7 +34,6 @@ pub mod trunks;
 mod app;
 mod background;
 mod error;
-mod forwarding;
 
 pub use app::{App, AppParts, AssembleError};
 pub use auth::{Granted, Operator, Principal};

@@ -7,6 +7,7 @@ pub mod condition;
 pub mod control;
 pub mod direct_claims;
 pub mod fields;
+mod forwarding;
 pub mod idempotency;
 pub mod json_body;
 pub mod list_text;
