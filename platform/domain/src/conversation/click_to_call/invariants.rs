@@ -92,8 +92,9 @@ impl Observer {
                     _ => {}
                 }
             }
+            // The machine accepts a timer that fires a millisecond early.
             Input::Timer(timer)
-                if self.armed_timers.get(timer).is_some_and(|due| *due <= self.now) =>
+                if self.armed_timers.get(timer).is_some_and(|due| due.ms_since(self.now) <= 1) =>
             {
                 self.armed_timers.remove(timer);
             }

@@ -86,8 +86,9 @@ impl Observer {
                 self.announcement.get_or_insert(*class);
             }
             Input::Leg(CALLEE, LegInput::Ended(_)) => self.leg_up = false,
+            // The machine accepts a timer that fires a millisecond early.
             Input::Timer(timer)
-                if self.armed_timers.get(timer).is_some_and(|due| *due <= self.now) =>
+                if self.armed_timers.get(timer).is_some_and(|due| due.ms_since(self.now) <= 1) =>
             {
                 self.armed_timers.remove(timer);
             }
