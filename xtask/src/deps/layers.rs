@@ -16,8 +16,8 @@ const CRATES: &[Layers] = &[
             "secrets", "config", "auth", "requests", "mail", "jobs", "accounts", "callbacks",
             "trunks", "billing", "compliance", "media", "provisioning", "recordings", "cdrs",
             "conversations", "outbound::notices", "outbound::click_to_call", "centre::agents",
-            "outbound::batches", "outbound::campaigns", "centre::ivr", "centre::voicemail",
-            "centre::reports", "system", "testing",
+            "outbound::auto_resume", "outbound::batches", "outbound::campaigns", "centre::ivr",
+            "centre::voicemail", "centre::reports", "system", "testing",
         ],
     },
     Layers {

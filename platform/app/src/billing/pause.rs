@@ -1,12 +1,12 @@
-//! Pauses a batch or campaign whose next call cannot be paid for, and resumes it once it can.
+//! Pauses a batch or campaign whose next call cannot be paid for, and detects when it can.
 //!
 //! The pause stores that call's numbers, and the feeds price them again on every sweep. No change
 //! of balance, limit, tariff or date therefore needs to announce itself.
 
-use std::collections::{BTreeSet, HashMap};
+use std::collections::HashMap;
 
+use yunling_domain::Number;
 use yunling_domain::billing::{Money, Shortfall};
-use yunling_domain::{AccountId, Number};
 use yunling_store::StoreError;
 use yunling_store::attempts::NewAttempt;
 use yunling_store::billing::balances;
@@ -21,24 +21,8 @@ pub async fn pause_unpaid(app: &App, row: &NewAttempt, numbers: &[Number], short
     control::pause_with(app, row, shortfall.code().name, Some(numbers.join(","))).await;
 }
 
-/// Returns the accounts for which [`resume_paid`] has work.
-pub(crate) async fn accounts_due(
-    app: &App,
-    pauses: Vec<PlatformPause>,
-) -> Result<BTreeSet<AccountId>, StoreError> {
-    Ok(outdated(app, pauses).await?.into_iter().map(|(pause, _)| pause.account).collect())
-}
-
-/// Resumes the batches and campaigns that can be paid for again, and updates the others' reasons.
-pub(crate) async fn resume_paid(app: &App, pauses: Vec<PlatformPause>) -> Result<(), StoreError> {
-    for (pause, reason) in outdated(app, pauses).await? {
-        pause.replace_reason(app, reason).await?;
-    }
-    Ok(())
-}
-
 /// Returns the pauses for funds whose reason no longer holds, each with the reason that now does.
-async fn outdated(
+pub(crate) async fn outdated(
     app: &App,
     pauses: Vec<PlatformPause>,
 ) -> Result<Vec<(PlatformPause, Option<&'static str>)>, StoreError> {

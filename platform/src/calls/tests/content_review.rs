@@ -76,8 +76,8 @@ async fn a_notice_queued_before_review_began_is_not_dialled() {
     assert_eq!(rig.script.dials().len(), 1);
 }
 
-#[tokio::test]
-async fn a_batch_waits_until_its_replaced_file_is_approved() {
+/// Returns a node whose batch of two numbers has paused, because its file was replaced.
+async fn rig_with_paused_batch() -> Rig {
     let rig = busy_rig(reviewed).await;
     approve(&rig).await;
     let body = notice("13900100001,13900100002").to_string();
@@ -95,8 +95,21 @@ async fn a_batch_waits_until_its_replaced_file_is_approved() {
     };
     assert_eq!(rig.until("a pause", paused).await, "content_not_approved");
     assert_eq!(rig.script.dials().len(), 1);
+    rig
+}
 
+#[tokio::test]
+async fn a_batch_waits_until_its_replaced_file_is_approved() {
+    let rig = rig_with_paused_batch().await;
     approve(&rig).await;
+    rig.script.wait_for_dials(3).await;
+}
+
+#[tokio::test]
+async fn turning_review_off_resumes_a_paused_batch() {
+    let rig = rig_with_paused_batch().await;
+    rig.edit_config(one_channel).await;
+    batches::feed(&rig.app, None).await.expect("a feed");
     rig.script.wait_for_dials(3).await;
 }
 

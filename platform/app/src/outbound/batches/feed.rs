@@ -15,8 +15,8 @@ use yunling_store::batches::{Batch, BatchNumber, BatchState};
 use yunling_store::{BULK_ROWS, StoreError, WritePriority, attempts};
 
 use crate::App;
-use crate::billing::pause;
 use crate::compliance::caller_id_pools;
+use crate::outbound::auto_resume;
 use crate::outbound::batches;
 use crate::requests::control::PlatformPause;
 
@@ -39,7 +39,7 @@ pub struct FeedReport {
 pub async fn accounts_due(app: &App) -> Result<BTreeSet<AccountId>, StoreError> {
     let reader = app.store().reader();
     let batches = list_live(reader, None).await?;
-    let mut accounts = pause::accounts_due(app, PlatformPause::of_batches(&batches)).await?;
+    let mut accounts = auto_resume::accounts_due(app, PlatformPause::of_batches(&batches)).await?;
     for live in batches {
         let is_due = accounts.contains(&live.batch.account) || backlog(app, &live).is_some() || {
             let status = roll_up_status(
@@ -80,7 +80,7 @@ async fn feed_if(
     is_needed: fn(&Backlog, u32) -> bool,
 ) -> Result<FeedReport, StoreError> {
     let batches = list_live(app.store().reader(), account).await?;
-    pause::resume_paid(app, PlatformPause::of_batches(&batches)).await?;
+    auto_resume::sweep(app, PlatformPause::of_batches(&batches)).await?;
     let pending: Vec<(Batch, Backlog)> = batches
         .iter()
         .filter_map(|batch| Some((batch.batch.clone(), backlog(app, batch)?)))

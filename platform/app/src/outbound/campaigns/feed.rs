@@ -22,8 +22,8 @@ use yunling_store::compliance::do_not_call;
 use yunling_store::{BULK_ROWS, DatabaseTransaction, StoreError, WritePriority};
 
 use super::{call_results, pacing, recur};
-use crate::billing::pause;
 use crate::compliance::safeguards::{self, Refusal};
+use crate::outbound::auto_resume;
 use crate::requests::control::PlatformPause;
 use crate::{App, compliance};
 
@@ -62,7 +62,7 @@ pub async fn accounts_due(app: &App) -> Result<BTreeSet<AccountId>, StoreError> 
     let (reader, now) = (app.store().reader(), app.clock().now());
     let campaigns = list_live(reader, None).await?;
     let mut accounts =
-        pause::accounts_due(app, PlatformPause::of_campaigns(&campaigns, now)).await?;
+        auto_resume::accounts_due(app, PlatformPause::of_campaigns(&campaigns, now)).await?;
     for campaign in campaigns {
         let changes_state = match (campaign.state, &campaign.cron) {
             (CampaignState::Loading | CampaignState::Cancelled, _) => true,
@@ -103,7 +103,7 @@ pub async fn feed_campaigns(
         // A campaign may use an application or caller ID that another node has just added.
         app.refresh().await?;
     }
-    pause::resume_paid(app, PlatformPause::of_campaigns(&campaigns, app.clock().now())).await?;
+    auto_resume::sweep(app, PlatformPause::of_campaigns(&campaigns, app.clock().now())).await?;
     for campaign in &campaigns {
         let advanced = async {
             recur::advance(app, campaign).await?;
