@@ -48,6 +48,11 @@ pub enum ResponseMode {
 pub const OK: ResponseMode = ResponseMode::Reply(200, "", "thanks");
 pub const SERVER_ERROR: ResponseMode = ResponseMode::Reply(500, "", "server error");
 
+/// Returns a callback URL that refuses connections.
+pub fn unreachable_url() -> String {
+    format!("http://{}/cdr", yunling_test_ports::tcp_address())
+}
+
 /// A received callback.
 #[derive(Debug, Clone)]
 pub struct Callback {
@@ -108,8 +113,9 @@ impl CustomerServer {
 
     /// Starts a server on a free port, with this response.
     pub async fn start_with(mode: ResponseMode) -> Self {
-        let listener = TcpListener::bind("127.0.0.1:0").await.expect("a free port");
-        let address = listener.local_addr().expect("a bound socket");
+        // Reserved, because retries keep arriving after the server stops.
+        let address = yunling_test_ports::tcp_address();
+        let listener = TcpListener::bind(address).await.expect("a reserved port");
         let shared = Arc::new(Shared {
             mode: Mutex::new(mode),
             callbacks: Mutex::new(Vec::new()),

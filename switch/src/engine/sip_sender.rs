@@ -210,9 +210,7 @@ mod tests {
     async fn unreachable_uri_falls_back_to_the_trunk() {
         let sender = SipSender::new(stack().await, 8);
         let ((trunk, trunk_addr), (peer, peer_addr)) = (socket().await, socket().await);
-        let free = TcpListener::bind("127.0.0.1:0").await.unwrap();
-        let closed_addr = free.local_addr().unwrap();
-        drop(free);
+        let closed_addr = yunling_test_ports::tcp_address();
         let rows = [
             (format!("sip:a@{peer_addr}"), &peer),
             ("sip:a@scscf.ims.mnc000.invalid".to_owned(), &trunk),

@@ -1,9 +1,7 @@
-use std::net::TcpListener;
-
 use yunling_domain::Micros;
 use yunling_store::deliveries::DeliveryState;
 use yunling_store::deliveries::cross_tenant::next_due_at;
-use yunling_testkit::customer::{CustomerServer, OK};
+use yunling_testkit::customer::{CustomerServer, OK, unreachable_url};
 use yunling_workers::Workers;
 
 use crate::world::{Mailbox, World, until};
@@ -52,9 +50,7 @@ impl Simulation {
 
 #[tokio::test]
 async fn a_dead_endpoint_delays_no_others_and_is_disabled_after_days() {
-    // Nothing listens at this address.
-    let down = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
-    let down = format!("http://{down}/cdr");
+    let down = unreachable_url();
     let healthy = [
         CustomerServer::start_with(OK).await,
         CustomerServer::start_with(OK).await,

@@ -2,7 +2,7 @@ use std::time::Duration;
 
 use yunling_app::secrets::WebhookSecret;
 use yunling_store::deliveries::DeliveryState;
-use yunling_testkit::customer::{CustomerServer, OK, ResponseMode, SERVER_ERROR};
+use yunling_testkit::customer::{CustomerServer, OK, ResponseMode, SERVER_ERROR, unreachable_url};
 use yunling_workers::signature;
 
 use crate::world::{SECRET, World, until};
@@ -171,7 +171,7 @@ async fn every_response_is_classified_and_stored() {
             let wait_ms = delivery.next_at.ms_since(world.app.clock().now());
             assert!((min_ms..=max_ms).contains(&wait_ms), "{label}: {wait_ms}");
         }
-        assert_eq!(receiver.count(), 1, "{label}");
+        assert_eq!(receiver.count(), 1, "{label}: {:?}", receiver.callbacks());
         deliveries.stop().await;
     }
     assert_eq!(redirect_target.count(), 0, "no redirect was followed");
@@ -180,10 +180,7 @@ async fn every_response_is_classified_and_stored() {
 #[tokio::test]
 async fn a_failed_connection_is_tried_again_after_a_second() {
     let world = World::open().await;
-    let receiver = CustomerServer::start_with(OK).await;
-    let url = receiver.cdr_url();
-    drop(receiver);
-    tokio::task::yield_now().await;
+    let url = unreachable_url();
     let deliveries = world.start();
     world.enqueue(vec![world.event("1", &url)]).await;
     let mut waits_ms = Vec::new();

@@ -3,7 +3,7 @@
 //! Ports come in blocks below the system's ephemeral range (32768 on Linux). The process that binds
 //! the last port of a block owns the block.
 
-use std::net::{Ipv4Addr, UdpSocket};
+use std::net::{Ipv4Addr, SocketAddr, TcpListener, TcpStream, UdpSocket};
 use std::ops::{Range, RangeInclusive};
 use std::sync::{Mutex, PoisonError};
 
@@ -75,4 +75,18 @@ pub fn pairs(count: u16) -> RangeInclusive<u16> {
     let first = blocks.last().expect("a block was claimed above").first + *taken;
     *taken += port_count;
     first..=first + port_count - 1
+}
+
+/// Reserves one ephemeral TCP port until the process exits. It refuses connections while the test
+/// does not listen on it.
+///
+/// A port that is only bound and released can go to another test, which then receives this test's
+/// requests.
+pub fn tcp_address() -> SocketAddr {
+    let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).expect("a free port");
+    let address = listener.local_addr().expect("a bound socket");
+    // The system does not assign a port that has an open connection, but a server may still bind it.
+    let client = TcpStream::connect(address).expect("the listener is open");
+    std::mem::forget((client, listener.accept().expect("the client has connected")));
+    address
 }

@@ -81,7 +81,12 @@ const CRATE_RULES: &[CrateRule] = &[
         test_imports: &["yunling-fuzz", "yunling-test-ports", "yunling-testkit"],
         never_links: &[],
     },
-    CrateRule { name: "yunling-testkit", imports: &[], test_imports: &[], never_links: &[] },
+    CrateRule {
+        name: "yunling-testkit",
+        imports: &["yunling-test-ports"],
+        test_imports: &[],
+        never_links: &[],
+    },
     CrateRule {
         name: "yunling-bench",
         imports: &[

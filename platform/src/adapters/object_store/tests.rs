@@ -53,8 +53,7 @@ async fn puts_gets_ranges_and_deletes() {
 
     let missing_file = dir.path().join("gone.wav");
     assert_eq!(s3.put(key, &missing_file, 1).await, Err(ObjectError::NotFound));
-    // A closed port: bound, then released.
-    let closed_address = std::net::TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
+    let closed_address = yunling_test_ports::tcp_address();
     let unreachable = store(&format!("http://{closed_address}"), "calls", KEY_SETTINGS);
     assert_unavailable(unreachable.delete(key).await, "refused");
 }

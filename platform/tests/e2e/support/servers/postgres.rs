@@ -1,6 +1,5 @@
 //! A private PostgreSQL server, with its own directory and port, for fault injection.
 
-use std::net::TcpListener;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::time::Instant;
@@ -57,7 +56,7 @@ impl Server {
             run_checked(Command::new("chown").arg(USER).arg(folder.path()));
         }
         run_checked(init.arg("--no-sync").arg("-D").arg(folder.path().join("data")));
-        let port = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap().port();
+        let port = yunling_test_ports::tcp_address().port();
         let mut server = Self { folder, port, process: None };
         server.restart().await;
         server
